@@ -28,7 +28,7 @@ import (
 	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
-// ReproducerFormat is the version of a Reproducer's file format.
+// ReproducerFormat is the version of a Reproducer's file format. replay_stored.go lists the versions.
 const ReproducerFormat = 2
 
 // A Reproducer is a saved failure. It contains everything needed to repeat a failing run on another machine: the
@@ -60,8 +60,7 @@ type Reproducer struct {
 	// Withheld is a copy of Failure.Withheld. A replay can't work it out again, because it lacks the checkout.
 	Withheld []Withheld `json:"withheld,omitempty"`
 
-	// Rebuild is set if server.wasm only runs on an older grader. The method Program then compiles the student's files
-	// again.
+	// Rebuild is set if this grader can't run server.wasm. The method Program then compiles the student's files again.
 	Rebuild bool `json:"rebuild,omitempty"`
 
 	reseeded bool // Seed comes from WithSeed, and replaces the seed in a scenario's script
@@ -206,12 +205,12 @@ func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, er
 			return nil, err
 		}
 
-		// Older saved failures don't say whether the code is based on MIT's repository. But the grader reports the
+		// A saved failure doesn't say whether the code is based on MIT's repository. But the grader reports the
 		// property NoSharedVariable only for such code, so infer it from that.
 		p.inCourse = r.Property == string(check.NoSharedVariable)
 		p.savedEdition = r.Edition
 		p.savedWithheld = r.Withheld
-		return r.withLegacyBehavior(ctx, p), nil
+		return r.withSavedRules(ctx, p), nil
 	}
 	return nil, fmt.Errorf("%w: the file has a scenario, but no server to run it on", ErrNoTests)
 }
@@ -379,13 +378,8 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 	if head == nil {
 		return nil, fmt.Errorf("expected a failure.json in a saved failure, found none")
 	}
-	if err := json.Unmarshal(head, r); err != nil {
+	if err := r.decodeHead(head); err != nil {
 		return nil, fmt.Errorf("failure.json: %v", err)
-	}
-	if r.Format == 1 {
-		if err := r.migrate1(head); err != nil {
-			return nil, fmt.Errorf("failure.json: %v", err)
-		}
 	}
 	r.addMissingBaseLabs()
 

@@ -15,17 +15,6 @@ const (
 // Rafts lists the choices for a flag or a course file.
 func Rafts() []string { return []string{string(SubmittedRaft), string(ReferenceRaft)} }
 
-// Current translates the old values "own" and "core" to their current names. It returns other values unchanged.
-func (r Raft) Current() Raft {
-	switch r {
-	case "own":
-		return SubmittedRaft
-	case "core":
-		return ReferenceRaft
-	}
-	return r
-}
-
 // Known reports whether r is a valid value. The empty string is valid, and means SubmittedRaft.
 func (r Raft) Known() bool { return r == "" || slices.Contains(Rafts(), string(r)) }
 

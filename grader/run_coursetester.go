@@ -132,7 +132,6 @@ func (p *Program) judgeAsCourse(
 		return nil, err
 	}
 
-	// A failure that an earlier release saved must stay a failure.
 	mirrors := t.CourseTest != "" && !p.ignoresCourseTester
 	switch passes := continued.Failure == nil; {
 	case passes && mirrors:

@@ -218,7 +218,7 @@ func TestMergeKeepsTheMeaningOfNames(t *testing.T) {
 	for _, legacy := range []bool{false, true} {
 		own := &ledger.Entry{Results: &ledger.Results{NamesByYear: !legacy}}
 		merged := &ledger.Entry{From: []string{"other"}, Results: &ledger.Results{NamesByYear: legacy, Regrade: true}}
-		if got := (ledger.Log{merged, own, merged}).HasLegacyNames(); got != legacy {
+		if got := (ledger.Log{merged, own, merged}).ReadsNamesInAnyYear(); got != legacy {
 			t.Errorf("got %t, want %t", got, legacy)
 		}
 	}

@@ -245,7 +245,7 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 	for _, kind := range []string{"submissions", "labs", "records"} {
 		entries, err := os.ReadDir(filepath.Join(from.dir, kind))
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // older versions of raftlab didn't create the folder "labs"
+			continue // a results folder may lack "labs"
 		}
 		if err != nil {
 			return n, err

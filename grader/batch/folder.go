@@ -159,7 +159,7 @@ func (f *folder) setLog(log ledger.Log) error {
 
 // finalRecord returns the stored result that counts for the submission with the given hash, or nil. A grading that
 // could not be completed (verdict Ungraded) never counts. A regrade whose verdict is MachineDependent doesn't replace
-// earlier test results. In earlier releases it did, and their records lack that field, so their grades stay the same.
+// earlier test results.
 func (f *folder) finalRecord(submission string) *Record {
 	var fallback *Record
 	for _, key := range f.recordKeys[submission] {
@@ -291,8 +291,7 @@ func (f *folder) manifest() *Manifest {
 	return m
 }
 
-// save writes the new entries of f.log to disk. It then rewrites batch.json, for other programs and for older versions
-// of raftlab.
+// save writes the new entries of f.log to disk. It then rewrites batch.json, for other programs.
 func (f *folder) save() error {
 	if err := f.log.Save(f.store.ledgerDir()); err != nil || f.spec == nil {
 		return err

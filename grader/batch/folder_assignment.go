@@ -3,13 +3,9 @@ package batch
 // This file determines the lab and the course year of the class in a results folder.
 
 import (
-	"slices"
-
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
-	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -39,21 +35,10 @@ func (f *folder) openAssignment(current *grader.Lab, m *Manifest) {
 
 // keptAssignment builds the assignment for a folder that keeps its results, in the dialect that they were graded with.
 func (f *folder) keptAssignment(c *Course, lab *grader.Lab, year classYear) *assignment {
-	if f.log.HasLegacyNames() {
-		return assignmentInDialect(legacyNames{}, c, lab, year)
+	if f.log.ReadsNamesInAnyYear() {
+		return assignmentInDialect(namesInAnyYear{}, c, lab, year)
 	}
 	return newAssignment(c, lab, year)
-}
-
-// checkMisreadParts returns an error if f may have other parts than a newer folder only because its names were misread.
-func (f *folder) checkMisreadParts(other *folder) error {
-	if slices.Equal(f.spec.Parts, other.spec.Parts) || !f.log.HasLegacyNames() || other.log.HasLegacyNames() {
-		return nil
-	}
-	return i18n.Errorf(
-		"%s has other parts than %s, and its release may have misread their names. Regrade it first: grade batch --out %s --regrade=accept",
-		"%s 评分的部分与 %s 不同，当初的版本可能误解了这些部分的名称。请先重新评分：grade batch --out %s --regrade=accept",
-		f.store.dir, other.store.dir, shell.Quote(f.store.dir))
 }
 
 // evidence returns the course's evidence, together with each student's latest attempt that can count.

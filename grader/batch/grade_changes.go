@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
@@ -36,17 +35,7 @@ type pastBook struct {
 	// mention the student whose data is being erased.
 	notes   []i18n.Text
 	uploads []Upload
-	waiting *semester.Waiting // nil if the release that wrote the file held no rows back
-}
-
-// hasDoubtedRow reports whether a row is unchanged since a release up to 0.14 wrote it for upload. Those releases
-// delivered rows regardless of open questions, and a stored folder keeps them. p may be nil.
-func (p *pastBook) hasDoubtedRow(system lms.System, id string, row lms.Change) bool {
-	if p == nil {
-		return false
-	}
-	isRow := func(s StudentChange) bool { return s.ID == id && s.Change == row && (p.waiting == nil || s.Doubted) }
-	return slices.ContainsFunc(p.uploads, func(u Upload) bool { return u.System == system && slices.ContainsFunc(u.Students, isRow) })
+	waiting *semester.Waiting // see hasDoubtedRow
 }
 
 // A pastGrade is a student's Grade in a pastBook.

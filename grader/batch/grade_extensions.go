@@ -75,7 +75,7 @@ func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableEx
 		takenBack := !e.Resubmitted && t.Before(all[e.From].until)
 		switch {
 		case c.movesDeadline(regular, t):
-			if replacesOtherTables(e) {
+			if e.ReplacesOthers {
 				clear(all)
 			}
 			all[e.From] = tableExtension{until: t, inTable: true}

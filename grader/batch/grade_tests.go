@@ -25,14 +25,16 @@ func (a *assignment) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 				results[t.Part+"/"+t.Name] = &p.Tests[k]
 			}
 		}
-		if r.Result.Rules < score.Rules {
-			a.moveLegacyFailures(lab, results)
-		}
+	}
+
+	rules := r.pointRules()
+	if rules.waivesAcrossParts {
+		a.moveWaivedFailures(lab, results)
 	}
 
 	var points pointsTable
-	if r.Spec.Rules < score.Rules {
-		points = a.legacyPointsIn(lab)
+	if rules.keepsPartTotals {
+		points = a.pointsWithPartTotals(lab)
 	} else {
 		points = a.pointsIn(lab)
 	}
@@ -245,39 +247,6 @@ func (g *Grade) visibleExtraTests(hideTests bool) []grader.TestResult {
 		}
 	}
 	return tests
-}
-
-// moveLegacyFailures handles the failures that an earlier release waived, because another test had failed for the same
-// mistake. If that test costs no points in this course, the next test with the mistake fails instead.
-//
-// The map `results` is keyed by "part/test". Its entries are replaced with copies, so the stored results stay intact.
-func (a *assignment) moveLegacyFailures(lab *grader.Lab, results map[string]*grader.TestResult) {
-	movedTo := make(map[string]string) // from the test that failed in the stored result to the one that fails now
-	for _, p := range lab.Parts {
-		for _, t := range p.Tests {
-			name := p.Name + "/" + t.Name
-			res := results[name]
-			if res == nil || res.Mistake != "" {
-				continue
-			}
-
-			costsPoints := a.gradesPart(p) && a.unscaledPoints(lab, t, a.legacyCoursePoints) > 0 &&
-				!a.matchesTest(a.course.Tests.FullMarks, t)
-			switch {
-			case res.Waived == nil && costsPoints:
-				movedTo[name] = name
-			case res.Waived == nil:
-			case movedTo[res.SameMistakeAs] == "" && costsPoints:
-				movedTo[res.SameMistakeAs] = name
-				results[name] = asFailed(res)
-			case movedTo[res.SameMistakeAs] == "":
-				results[name] = withoutWaiver(res)
-			default:
-				results[name] = new(*res)
-				results[name].SameMistakeAs = movedTo[res.SameMistakeAs]
-			}
-		}
-	}
 }
 
 // buildError returns the error that kept some of g's tests from running, or nil.

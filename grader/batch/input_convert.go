@@ -95,7 +95,7 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 }
 
 // inputFromEntries builds a ledger.Input from students who are already matched with their submissions. The entries
-// come from a batch.json that an earlier release of raftlab wrote, or from a caller that filled in Class.Students.
+// come from an imported batch.json, or from a caller that filled in Class.Students.
 func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
 	// A group is a team if all its members have the same submission. Otherwise it is a section of the class.
 	location := func(e *Entry) string { return fmt.Sprint(e.Path, e.Files, e.Commit, e.Folder) }
@@ -213,7 +213,7 @@ func enrolledStudents(r *roster.Roster) []*roster.Student {
 }
 
 // wasNotRead reports whether the student's code couldn't be read, through no fault of the student. That includes the
-// verdict `Nothing`, which older versions of raftlab recorded for a wrong path.
+// verdict `Nothing`, which an imported batch.json has for a wrong path.
 func (e *Entry) wasNotRead() bool {
 	return e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
 }

@@ -35,11 +35,11 @@ func (c *Course) readTable(r io.Reader) (*lms.GradeBook, *table.Table, error) {
 			`%v。也可以在 %s 的开头写明文件的编码，例如 encoding = "gbk" 或 encoding = "windows-1252"`, err, where)
 	}
 
-	legacy, err := c.tableEncoding()
+	fallback, err := c.tableEncoding()
 	if err != nil {
 		return nil, nil, err
 	}
-	text, err := textfile.DecodeAs(b, legacy)
+	text, err := textfile.DecodeAs(b, fallback)
 	if err != nil {
 		return nil, nil, i18n.Errorf(
 			`%v, or in the course's encoding %q. Save the file as "CSV UTF-8", or correct that setting`,

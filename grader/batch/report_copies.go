@@ -7,7 +7,6 @@ package batch
 import (
 	"bufio"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -26,7 +25,7 @@ import (
 func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 	textFile := filepath.Join(s.dir, "similar.txt")
 	jsonFile := filepath.Join(s.dir, "similar.json")
-	if err := cmp.Or(s.dropLegacyNotes(), os.RemoveAll(filepath.Join(s.dir, "jplag"))); err != nil {
+	if err := cmp.Or(s.dropNotesAboutCopies(), os.RemoveAll(filepath.Join(s.dir, "jplag"))); err != nil {
 		return err
 	}
 	// With a single student, there is nothing to compare. Return before reading the students' starting code, because
@@ -113,24 +112,6 @@ func undecidedNote() i18n.Text {
 			"To check it, set given in the course file to the folder that students started from",
 		"多数或全部程序有大量相同的代码。这可能是起始代码，所以没有查重。"+
 			"如需检查，请在课程文件里把 given 设为起始代码所在的文件夹")
-}
-
-// dropLegacyNotes removes the notes from grades.previous.json if they come from a release without similar.txt. Such a
-// release named the students with similar programs in a note.
-func (s *Store) dropLegacyNotes() error {
-	_, noText := os.Stat(filepath.Join(s.dir, "similar.txt"))
-	_, noJSON := os.Stat(filepath.Join(s.dir, "similar.json"))
-	if noText == nil || noJSON != nil {
-		return nil
-	}
-
-	name := filepath.Join(s.dir, "grades.previous.json")
-	var book map[string]json.RawMessage
-	if data, err := os.ReadFile(name); err != nil || json.Unmarshal(data, &book) != nil || book["notes"] == nil {
-		return nil
-	}
-	delete(book, "notes")
-	return disk.Write(name, indentedJSON(book))
 }
 
 // writeJPlag writes a source file into a subfolder of jplag.

@@ -63,7 +63,7 @@ func TestFullMarksWithholdLines(t *testing.T) {
 
 // WithoutLines must remove each remark in Failure.Evidence that reveals a source line. Current results also list these
 // remarks in EvidenceWithLines, so their wording doesn't matter. Older results lack that field, so their remarks are
-// recognized by their text.
+// recognized by their text when the record is read.
 func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 	marked := i18n.Verbatim("a goroutine was paused at raft.go:7")
 	other := i18n.Verbatim("server 1 printed: x")
@@ -76,7 +76,14 @@ func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 		{Evidence: []i18n.Text{other, marked}, EvidenceWithLines: []i18n.Text{marked}},
 		{Evidence: append(stored, other)},
 	} {
-		got := (&grader.TestResult{Failure: f}).WithoutLines().Failure
+		r := &Record{Format: RecordFormat, Verdict: Graded, Key: new(Spec).Key(""), Result: &grader.Result{
+			Parts: []grader.PartResult{{Tests: []grader.TestResult{{Failure: f}}}},
+		}}
+		r, err := ParseRecord(r.JSON())
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := r.Result.Parts[0].Tests[0].WithoutLines().Failure
 		if !slices.Equal(got.Evidence, []i18n.Text{other}) || got.EvidenceWithLines != nil {
 			t.Errorf("%v became %v and %v", f.Evidence, got.Evidence, got.EvidenceWithLines)
 		}

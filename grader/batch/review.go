@@ -5,14 +5,12 @@ package batch
 // instructor confirmed, and each student's best grade so far.
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
 )
@@ -85,14 +83,6 @@ func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 	state.Notes[key] = r.isConfirmed(studentID, noteID, subject)
 	r.states[studentID] = state
 	return state.Notes[key]
-}
-
-// noteKey returns the key of a note in reviewState.Notes. It doesn't depend on the note's wording.
-func noteKey(noteID, subject string) string {
-	// Older versions of the grader hashed the note's English text instead of its ID. releasedNoteNames holds these
-	// texts, so that stored confirmations stay valid.
-	name := cmp.Or(releasedNoteNames[noteID], noteID)
-	return ledger.Hash([]byte(name + subject))[:12]
 }
 
 // confirmFlag returns the flag that closes a question about the students with the given IDs, or about the whole class.

@@ -1,7 +1,7 @@
 package batch
 
 // This file lists submissions that don't fit the class's lab or year. They were a minority in the first batch,
-// were added later, or were graded by a release that didn't check.
+// were added later, or were graded without this check.
 
 import (
 	"slices"
@@ -46,22 +46,6 @@ func (r *review) noteOtherLabs(fits map[string]courselabs.Fit) {
 			default:
 				return strings.Join(fit.Labs, "/")
 			}
-		})
-}
-
-// noteGuessedLab lists the students of a service's class who have begun several labs. Release 0.11 graded the last of
-// these labs without asking.
-func (r *review) noteGuessedLab(fits map[string]courselabs.Fit) {
-	lab := r.folder.spec.Lab
-	r.noteAssumption("guessed-lab",
-		i18n.Sprintf("These grades may be wrong, because the lab %s was guessed from the submissions, which contain several labs",
-			"这些成绩可能有误，因为实验 %s 是根据提交猜测的，而提交里含有多个实验", lab),
-		regradeOtherLab(),
-		func(g *Grade) string {
-			if fit := fits[g.ID]; fit.SeveralBegun {
-				return strings.Join(fit.Labs, "/")
-			}
-			return ""
 		})
 }
 

@@ -38,7 +38,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 		case ok:
 			r.states[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}
 		case before[s.ID] != nil:
-			// Early versions of raftlab didn't store the highest grades, so compare with the previous grade book.
+			// No highest grade is stored, so compare with the previous grade book.
 			r.states[s.ID] = reviewState{Final: before[s.ID].Final}
 		}
 	}

@@ -35,7 +35,7 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 	r.checkUnappliedSettings(current)
 	r.noteEndlessSecrets(now)
 	r.checkRules()
-	misread := r.checkLegacyNames()
+	misread := r.checkMisreadNames()
 
 	graded := slices.DeleteFunc(slices.Clone(a.lab.Parts), func(p *script.Part) bool { return !a.gradesPart(p) })
 	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{

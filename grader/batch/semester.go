@@ -325,7 +325,7 @@ func (s *semesterRun) writeIntoCourse() (written []string, err error) {
 	}
 
 	for _, l := range s.labs {
-		if l.history.Format > 0 {
+		if l.history.exists() {
 			files = append(files, keptFile{l.path(semester.HistoryFile), indentedJSON(l.history)})
 		}
 	}

@@ -58,7 +58,7 @@ func (l *labRun) storedKeys() (keys []string) {
 
 // storedTests returns the tests of the lab's stored gradings, or nil if it has none that load.
 func (l *labRun) storedTests() *grader.Lab {
-	if l.storedKeys() == nil && l.history.Format == 1 {
+	if l.storedKeys() == nil && l.history.hasGradingsInResults() {
 		return l.testsInResults()
 	}
 	if l.storedKeys() == nil {
@@ -67,19 +67,6 @@ func (l *labRun) storedTests() *grader.Lab {
 	for _, name := range l.storedFiles() {
 		if path.Dir(name) == "labs" {
 			tests, _ := ReadStore(l.path(semester.GradingsDir)).Lab(keyInName(name)) // readGradings reports any damage
-			return tests
-		}
-	}
-	return nil
-}
-
-// testsInResults is like storedTests, but for a course of release 0.12, which has its gradings and their tests only in
-// the results folder.
-func (l *labRun) testsInResults() *grader.Lab {
-	results := ReadStore(l.semester.output(l.files.Name))
-	for _, key := range slices.Sorted(maps.Values(l.history.gradings())) {
-		if record := results.Record(key); record != nil {
-			tests, _ := results.Lab(record.Spec.Hash)
 			return tests
 		}
 	}
@@ -101,17 +88,8 @@ func (l *labRun) readGradings() error {
 	}
 
 	l.keep(l.storedKeys())
-	if l.history.Format != 1 {
-		return nil
-	}
-
-	// Release 0.12 kept the gradings only in the results folder. The history names those that count, and the gradings
-	// of the other attempts have the same Spec.
-	l.keep(slices.Sorted(maps.Values(l.history.gradings())))
-	if spec := l.batch.old.spec; spec != nil {
-		for _, submission := range slices.Sorted(maps.Keys(l.batch.submissions)) {
-			l.keep([]string{spec.Key(submission)})
-		}
+	if l.history.hasGradingsInResults() {
+		l.keepGradingsInResults()
 	}
 	return nil
 }
@@ -208,14 +186,6 @@ func (l *labRun) checkLostGradings() error {
 		}
 	}
 	return nil
-}
-
-// howToRestore returns the instruction for getting a missing grading back.
-func (l *labRun) howToRestore(key string) i18n.Text {
-	if l.history.Format == 1 {
-		return i18n.Sprintf("Put the results of release 0.12 back into %s", "请把 0.12 版的结果放回 %s", l.store.dir)
-	}
-	return i18n.Sprintf("Restore %s from Git", "请从 Git 恢复 %s", filepath.Join(l.path(semester.GradingsDir), "records", key+".json"))
 }
 
 // checkSuccessors returns an error if an accepted regrade would delete a grading, and has no result to replace it.

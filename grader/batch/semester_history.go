@@ -8,25 +8,15 @@ package batch
 
 import (
 	"cmp"
-	"encoding/json"
-	"errors"
-	"io/fs"
 	"maps"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/shell"
-	"github.com/raftlab/raftlab/internal/textfile"
 )
-
-// historyFormat is the version of a history's JSON form. Format 1 lacks the times of the attempts, and the free days
-// that a grade uses. It also predates the stored gradings, so the number keeps release 0.12 from replacing their grades.
-const historyFormat = 2
 
 // A history is the content of history.json. The file is indented and sorted, and contains no time of a run. It changes
 // only where a fact does, so Git can merge the runs of two assistants.
@@ -45,35 +35,6 @@ type studentHistory struct {
 	Email  string         `json:"email,omitempty"` // recognizes the student if the ID changes
 	Grade  *recordedGrade `json:"grade,omitempty"` // nil if the student had no grade
 	Review reviewState    `json:"review,omitzero"`
-}
-
-// readHistory reads a lab's history, however an editor or Git has saved it. If there is none yet, it returns an empty
-// one whose Format is 0.
-func readHistory(path string) (*history, error) {
-	data, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return &history{Students: make(map[string]studentHistory)}, nil
-	} else if err != nil {
-		return nil, i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", path, intake.Cause(err))
-	}
-
-	var h history
-	text, err := textfile.Decode(data)
-	if err == nil {
-		err = json.Unmarshal([]byte(textfile.Clean(text)), &h)
-	}
-	if err == nil && (h.Format < 1 || h.Students == nil) {
-		err = i18n.Errorf("it lacks the keys format and students", "缺少 format 和 students")
-	}
-	switch {
-	case h.Format > historyFormat:
-		return nil, i18n.Errorf("a newer version of grade wrote %s. Use that version", "%s 由更新版本的 grade 写出。请使用那个版本", path)
-	case err != nil:
-		return nil, i18n.Errorf(
-			"%s is damaged: %v. If it has a merge conflict, take either side, and grade again. Otherwise restore it from Git or a backup",
-			"%s 已损坏：%v。如果其中有合并冲突，请任选一方的版本，再重新评分；否则请从 Git 或备份中恢复", path, err)
-	}
-	return &h, nil
 }
 
 // gradings returns the keys of the test results behind the recorded grades, by submission.
@@ -112,7 +73,7 @@ func (h *history) followRenames(class *roster.Roster) {
 
 // pastBook returns the recorded grades, or nil if the lab has no history.
 func (h *history) pastBook() *pastBook {
-	if h.Format == 0 {
+	if !h.exists() {
 		return nil
 	}
 	past := &pastBook{}
@@ -172,7 +133,7 @@ func (h *history) timeChanges(c *Course, was, is *recordedGrade) (all []i18n.Tex
 		all = append(all, i18n.Sprintf("submission time: %s → %s", "提交时间：%s → %s", format(was.Submitted), format(is.Submitted)))
 	}
 
-	if was.Final == is.Final && was.UsedDays != is.UsedDays && h.Format > 1 {
+	if was.Final == is.Final && was.UsedDays != is.UsedDays && h.hasUsedDays() {
 		all = append(all, i18n.Sprintf("free late days used: %d → %d", "已使用免罚迟交天数：%d → %d", was.UsedDays, is.UsedDays))
 	}
 	return all
@@ -220,7 +181,7 @@ func (l *labRun) recordGrades(b *GradeBook) {
 		}
 		l.outcome.Changes = append(l.outcome.Changes, changeBetween(c.Student, h.Students[c.Student].Grade, now[c.Student], c.Reason))
 	}
-	l.outcome.Compared = h.Format > 0
+	l.outcome.Compared = h.exists()
 	l.outcome.Questions = b.Unresolved
 
 	h.Format = historyFormat
@@ -259,7 +220,7 @@ func (l *labRun) withdrawGrades() {
 			"这个实验已经没有任何提交，所以这些学生失去了成绩：%s。请恢复下载的文件并提交（commit）。如果是有意撤回的：--confirm %s",
 			joinFirstTen(lost), shell.Quote(l.files.Name))}
 	}
-	l.outcome.Compared = h.Format > 0
+	l.outcome.Compared = h.exists()
 	h.setGrades(nil)
 }
 

@@ -288,6 +288,9 @@ func (s *Store) readTrace(key string) *storedTrace {
 	if err != nil || json.Unmarshal(b, &t) != nil {
 		return nil
 	}
+	if t.Interview != nil {
+		t.Interview.upgrade()
+	}
 	return &t
 }
 
@@ -326,8 +329,8 @@ func (s *Store) putLab(hash string, packed []byte) error {
 	return disk.WriteOnce(s.path("labs", hash, ".zip"), packed)
 }
 
-// Lab returns the stored version of a lab, by its hash. The first releases did not store labs in the results folder.
-// For folders from those releases, Lab finds only built-in labs, and returns fs.ErrNotExist for a custom lab.
+// Lab returns the stored version of a lab, by its hash. If the folder has no copy of the lab, Lab finds only built-in
+// labs, and returns fs.ErrNotExist for a custom lab.
 func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	if !isKey(hash) {
 		return nil, fmt.Errorf("%q is not a lab hash", hash)
@@ -367,34 +370,9 @@ type Manifest struct {
 	Spec    Spec    `json:"spec"`
 	Class   *Class  `json:"class,omitempty"`
 	Entries []Entry `json:"students"`
-	// Derived means that the manifest was generated from the ledger in facts/. It is false in the folders of earlier
-	// releases, which have no ledger.
+	// Derived means that the manifest was generated from the ledger in facts/. Otherwise readLedger imports
+	// it.
 	Derived bool `json:"derived,omitempty"`
-}
-
-// Manifest reads batch.json in the current or an earlier format. The error is fs.ErrNotExist if the file doesn't
-// exist.
-func (s *Store) Manifest() (*Manifest, error) {
-	b, err := os.ReadFile(filepath.Join(s.dir, "batch.json"))
-	if err != nil {
-		return nil, i18n.Errorf(
-			"%s is not a results folder of grade batch: %v",
-			"%s 不是 grade batch 的结果文件夹：%v", s.dir, intake.Cause(err))
-	}
-	var m Manifest
-	if err := json.Unmarshal(b, &m); err != nil {
-		return nil, i18n.Errorf("%s: batch.json cannot be read: %v", "%s：无法读取 batch.json：%v", s.dir, err)
-	}
-
-	if m.Format > RecordFormat {
-		return nil, i18n.Errorf(
-			"%s: a newer version of grade wrote these results (format %d, this version knows %d). Use that version",
-			"%s：这些结果由更新版本的 grade 写出（格式 %d，当前版本只支持到 %d）。请使用那个版本", s.dir, m.Format, RecordFormat)
-	}
-	if m.Format < 1 {
-		return nil, i18n.Errorf("%s: batch.json has no format", "%s：batch.json 没有格式版本", s.dir)
-	}
-	return &m, nil
 }
 
 func zipFS(b []byte) (fs.FS, error) { return zip.NewReader(bytes.NewReader(b), int64(len(b))) }

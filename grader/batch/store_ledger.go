@@ -1,20 +1,14 @@
 package batch
 
-// This file locks a results folder, and reads its ledger. The ledger is the append-only log in facts/, with one entry
+// This file locks a results folder, and locates its ledger. The ledger is the append-only log in facts/, with one entry
 // for the input of each command.
 
 import (
-	"bytes"
 	"context"
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"sync"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/ledger"
 )
 
 // InputError reports input that the instructor must correct or complete. The command changed no grades.
@@ -53,37 +47,3 @@ func (s *Store) lock(ctx context.Context, notify func(i18n.Text)) (locked *Store
 }
 
 func (s *Store) ledgerDir() string { return filepath.Join(s.dir, "facts") }
-
-// readLedger returns the ledger, which is the log of all inputs to this results folder. Early versions of raftlab kept
-// no ledger, only the file batch.json. If such a version wrote that file, its contents become an additional ledger
-// entry.
-func (s *Store) readLedger() (ledger.Log, error) {
-	log, err := ledger.Read(s.ledgerDir())
-	if err != nil {
-		return nil, err
-	}
-	if len(log) > 0 && s.hasDerivedManifest() {
-		return log, nil
-	}
-
-	m, err := s.Manifest()
-	restatesFacts := err == nil && m.Derived && len(log) > 0
-	if errors.Is(err, fs.ErrNotExist) || restatesFacts {
-		return log, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	if m.Derived {
-		return nil, ledger.MissingError(s.ledgerDir())
-	}
-	return s.importManifest(log, m), nil
-}
-
-// hasDerivedManifest reports whether batch.json was generated from the ledger, and so contains nothing to import. It
-// looks only at the first and last bytes, which is much faster than parsing the file.
-func (s *Store) hasDerivedManifest() bool {
-	b, _ := os.ReadFile(filepath.Join(s.dir, "batch.json")) // Store.Manifest reports the error
-	return bytes.HasPrefix(b, fmt.Appendf(nil, "{\n  \"format\": %d,", RecordFormat)) &&
-		bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
-}

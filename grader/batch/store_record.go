@@ -57,7 +57,7 @@ type Spec struct {
 	// submission.
 	Profile string `json:"profile,omitempty"`
 	// Year is the course year that was detected for the whole class, if Profile is "". It decides which parts and tests
-	// count. It is "" if the year makes no difference and is uncertain, and in the classes of earlier releases.
+	// count. It is "" if the year makes no difference and is uncertain, or if it was never detected.
 	Year string `json:"year,omitempty"`
 	// Raft is grader.ReferenceRaft if services run on the reference Raft, or "" if they run on the student's.
 	Raft grader.Raft `json:"raft,omitempty"`
@@ -194,23 +194,15 @@ func testsInParts(res *grader.Result) (all []grader.TestResult) {
 // maxRecord limits the size of a record, in bytes.
 const maxRecord = 64 << 20
 
-// ParseRecord parses a stored result, and checks that its Key matches its Submission and Spec. It also accepts the
-// older JSON form with "format": 1.
+// ParseRecord parses a stored result, and checks that its Key matches its Submission and Spec.
 func ParseRecord(b []byte) (*Record, error) {
 	if len(b) > maxRecord {
 		return nil, fmt.Errorf("expected a record of at most %d bytes, found %d", maxRecord, len(b))
 	}
-	var r Record
-	err := json.Unmarshal(withoutIndentation(b), &r)
-	if r.Format != RecordFormat || err != nil {
-		// FromFormat1 reads the whole text to find the format, so only old records should pay for it.
-		r = Record{}
-		err = json.Unmarshal(grader.FromFormat1(b), &r)
-	}
+	r, err := decodeRecord(b)
 	if err != nil {
 		return nil, fmt.Errorf("expected the JSON of a record: %w", err)
 	}
-	r.upgrade()
 
 	switch {
 	case r.Format != RecordFormat:
@@ -220,7 +212,10 @@ func ParseRecord(b []byte) (*Record, error) {
 	case r.Verdict == "" || (r.Verdict == Graded) != (r.Result != nil):
 		return nil, fmt.Errorf("a record with the verdict %q must have a result if and only if it is graded", r.Verdict)
 	}
-	return &r, nil
+	if r.Result != nil {
+		r.Result.Upgrade()
+	}
+	return r, nil
 }
 
 // withoutIndentation returns a copy of JSON text without the spaces at the start of its lines. They are half of a record,
@@ -257,7 +252,7 @@ func (r *Record) certainty() certainty {
 	switch {
 	case r == nil || !r.Verdict.Final():
 		return noVerdict
-	case r.MachineDependent || r.wasMachineDependent():
+	case r.dependsOnMachine():
 		return onThisMachine
 	}
 	return onEveryMachine

@@ -70,7 +70,7 @@ type writtenGrade struct {
 	Points float64 `json:"points"` // scaled to the assignment's maximum in the LMS
 	// Export is a hash of the exported grade book that the upload file was based on, or "" if there was no export.
 	Export string `json:"export,omitempty"`
-	// Assignment is the result of assignmentKey. It is "" in the histories of earlier releases.
+	// Assignment is the result of assignmentKey. It is "" if the assignment is unknown.
 	Assignment string `json:"assignment,omitempty"`
 }
 

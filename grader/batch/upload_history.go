@@ -181,8 +181,7 @@ func cellEquals(system lms.System, cell string, points float64) bool {
 
 // uploadHistories maps each student's ID to the grades that were written for upload so far. No history is nil. The
 // result also has the histories of students who vanished with a withdrawn file, because their grades are still in the
-// LMS. Older results folders store no histories, so these are then rebuilt with `past`, the previous grade book, which
-// may be nil.
+// LMS. If the folder stores no histories, they are rebuilt with `past`, the previous grade book, which may be nil.
 func (s *Store) uploadHistories(f *folder, states map[string]reviewState, past *pastBook) map[string]uploadHistory {
 	all := make(map[string]uploadHistory)
 	for _, student := range f.Students {
@@ -206,9 +205,8 @@ func (s *Store) uploadHistories(f *folder, states map[string]reviewState, past *
 			all[student.ID] = h
 		}
 	}
-	if !stored && past != nil && past.uploads != nil {
-		importUploads(all, s.readPastBook("grades.previous.json"))
-		importUploads(all, past)
+	if !stored {
+		s.rebuildUploadHistories(all, past)
 	}
 	return all
 }
@@ -227,29 +225,5 @@ func (f *folder) renamedStudents() func(id string) *roster.Student {
 			}
 		}
 		return nil
-	}
-}
-
-// importUploads adds the grades that an earlier command wrote for upload to each student's history of uploads. `past`
-// is that command's grade book, or nil. Older versions of raftlab kept no histories, so their last two grade books are
-// the only source.
-func importUploads(histories map[string]uploadHistory, past *pastBook) {
-	if past == nil {
-		return
-	}
-
-	for _, u := range past.uploads {
-		b := lmsBook{GradeBook: &lms.GradeBook{System: u.System}, exportID: "unknown"}
-		for _, s := range u.Students {
-			h := histories[s.ID]
-			if h == nil {
-				continue
-			}
-			// The instructor already agreed to replace the old grade, so don't treat it as a manual edit.
-			if s.Outcome == lms.Changed {
-				h.add(b, "", lms.Change{New: s.Old})
-			}
-			h.add(b, "", s.Change)
-		}
 	}
 }

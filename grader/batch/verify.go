@@ -364,10 +364,10 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	v.compareValue("status", was.Status, is.Status)
 }
 
-// withFloorsOf returns a copy of `is` that has a floor only in the parts in which `was` has one. A stored result lacks
-// the floor if an earlier release wrote it, or if it has only some of a part's tests. That is no sign of a forgery,
-// because the floor only adds points. Each floor is computed from the tests that `is` still has, because a course file
-// may have dropped the others.
+// withFloorsOf returns a copy of `is` that has a floor only in the parts in which `was` has one. A stored result can
+// lack the floor, for example if it has only some of a part's tests. That is no sign of a forgery, because the floor
+// only adds points. Each floor is computed from the tests that `is` still has, because a course file may have dropped
+// the others.
 func withFloorsOf(was, is *grader.Result) *grader.Result {
 	res := is.Only(everyTest)
 	for _, p := range res.Parts {

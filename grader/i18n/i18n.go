@@ -8,28 +8,12 @@
 // run.
 package i18n
 
-import (
-	"encoding/json"
-	"fmt"
-)
+import "fmt"
 
 // Text is a text in English and Chinese.
 type Text struct {
 	En string `json:"en"`
 	Zh string `json:"zh"`
-}
-
-// UnmarshalJSON accepts an object with both languages, or a plain string. Plain strings occur in old grading results,
-// which were stored in version 1 of the JSON format.
-func (t *Text) UnmarshalJSON(b []byte) error {
-	if len(b) > 0 && b[0] == '"' {
-		var s string
-		err := json.Unmarshal(b, &s)
-		*t = Verbatim(s)
-		return err
-	}
-	type plain Text
-	return json.Unmarshal(b, (*plain)(t))
 }
 
 // Reword, if not nil, is applied to each text that [New] or [Sprintf] creates. Only tests set it, to check that run

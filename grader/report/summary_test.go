@@ -27,7 +27,8 @@ func withCauses(lines ...int) *grader.Result {
 		if n > 0 {
 			line := diagnosis.Line{File: "raft/a.go", Line: n, Text: "rf.commit = n \x1b[2J"}
 			test.Failure.Cause = &grader.Cause{
-				Title: i18n.New("First wrong step", "第一个错误步骤"), What: i18n.Verbatim(strings.Repeat("It commits. ", 10)),
+				Kind: "wrong", Title: i18n.New("First wrong step", "第一个错误步骤"),
+				What:  i18n.Verbatim(strings.Repeat("It commits. ", 10)),
 				Lines: slices.Repeat([]diagnosis.Line{line}, 3), Prints: []string{"a", "b", "c"},
 			}
 		}

@@ -34,8 +34,7 @@ type previousSubmission struct {
 type extraData struct {
 	Attempt *outcome `json:"attempt"`
 	// Earlier is the history of earlier attempts, as gzipped JSON. No attempt is left out, because any attempt can
-	// become the one that counts if the instructor extends a deadline or changes the points. An old version of the
-	// grader (commit 47a1d1d5) didn't write this field.
+	// become the one that counts if the instructor extends a deadline or changes the points. It may be absent.
 	Earlier []byte `json:"earlier"`
 }
 
@@ -56,11 +55,10 @@ type outcome struct {
 	// Unrecognized is true if the grader could not find the lab's code in the submission. Such an attempt never
 	// counts.
 	Unrecognized bool `json:"unrecognized,omitempty"`
-	// Tests identifies the tests that the attempt was graded with (see testSetID). An old version of the grader
-	// (commit 47a1d1d5) didn't write this field.
+	// Tests identifies the tests that the attempt was graded with (see testSetID), or is "" if they are unknown.
 	Tests string `json:"tests,omitempty"`
 	// Edition is the year of MIT's course that the submitted code was written for. If a lab's tests differ by year,
-	// Edition decides which tests count. Old versions of the grader (up to commit d35a2f3d) didn't write this field.
+	// Edition decides which tests count. It may be "".
 	Edition string `json:"edition,omitempty"`
 	Rules   int    `json:"rules,omitempty"` // see grader.Result.Rules
 }
@@ -128,14 +126,6 @@ func (o *outcome) lacksTest(t batch.TestGrade) bool {
 	return !slices.ContainsFunc(o.Parts, func(p grader.PartResult) bool {
 		return p.Name == t.Part && (p.Status == grader.Absent ||
 			slices.ContainsFunc(p.Tests, func(r grader.TestResult) bool { return r.Name == t.Name }))
-	})
-}
-
-// hasLegacyWaiver reports whether an earlier release limited the cost of a latent mistake. Its results don't name the
-// mistake, so the current rule can't be applied to them.
-func (o *outcome) hasLegacyWaiver() bool {
-	return slices.ContainsFunc(o.Parts, func(p grader.PartResult) bool {
-		return slices.ContainsFunc(p.Tests, func(t grader.TestResult) bool { return t.Waived != nil && t.Mistake == "" })
 	})
 }
 
@@ -312,7 +302,7 @@ func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (
 		case o.Verdict == batch.Graded && o.Tests != testSetID(currentRecord.Spec) &&
 			slices.ContainsFunc(tests, o.lacksTest):
 			why = i18n.New("it has no points for tests that were added since", "之后新增的测试没有给它计分")
-		case o.hasLegacyWaiver():
+		case o.hasUnnamedWaiver():
 			why = i18n.New("it was graded under earlier rules for points", "它是按较早的计分规则评分的")
 		default:
 			continue

@@ -79,8 +79,8 @@ func (t *importer) findData() (dataFiles, emptyFolders map[string]bool) {
 	return dataFiles, emptyFolders
 }
 
-// HashWithoutData returns the hash that releases up to 0.11 gave a submission, because they kept no data files. It
-// returns "" if that equals f.Hash().
+// HashWithoutData returns the hash of a submission without its data files, or "" if that equals f.Hash(). See
+// ledger.Attempt.WithoutData.
 func HashWithoutData(f *Files) string { return f.hashWithoutData }
 
 // DataFiles returns the names of the data files that a submission contains.

@@ -15,7 +15,7 @@ import (
 // This file defines the stored form of a ledger entry. Existing results folders contain these JSON keys, so the keys
 // must not change. "LMS" stands for a learning management system such as Canvas.
 
-// Format is the version of an Entry's JSON form. Earlier formats have fewer fields, and need no conversion.
+// Format is the version of an Entry's JSON form. stored.go lists the versions.
 //
 // A release refuses a later format, but silently ignores unknown fields. So a new field that can affect a grade needs a
 // new format. TestLedgerFieldsHaveAFormat in package batch asks for that decision.
@@ -28,13 +28,12 @@ type Entry struct {
 	// After lists the IDs of the entry's direct predecessors, so that Read can detect a missing file.
 	After []string `json:"after,omitempty"`
 	// Home is the absolute path of the results folder when the command ran. It lets Log.Paths recognize files after
-	// the folder is moved. It is "" in older entries.
+	// the folder is moved. It is "" if the path is unknown.
 	Home string `json:"home,omitempty"`
 	// From is nil unless the entry was merged in from another results folder. In that case, From lists the folders
 	// that the entry passed through, the most recent first.
 	From []string `json:"from,omitempty"`
-	// Early releases wrote a file batch.json instead of a ledger. If the entry was converted from that file, Imported
-	// is the file's hash.
+	// Imported is the hash of the batch.json that the entry was converted from, or "" if a command wrote the entry.
 	Imported string `json:"imported,omitempty"`
 	// LostCourse means that the grades in the imported batch.json depended on a course file that was not stored.
 	LostCourse bool `json:"lostCourse,omitempty"`
@@ -44,7 +43,7 @@ type Entry struct {
 	Results *Results `json:"results,omitempty"`
 	Removed []Person `json:"removed,omitempty"` // students removed from the class
 	// Restored lists students who had been removed from the class, and who returned because they appear in this
-	// command's input. Only format 1 stores this list. For later formats it is derived from Input.
+	// command's input. It is empty unless Rules.ListsRestored is set.
 	Restored []Person `json:"restored,omitempty"`
 	// OnlyThese means that all students who don't appear in Input are removed from the class.
 	OnlyThese bool         `json:"onlyThese,omitempty"`
@@ -143,7 +142,7 @@ type Attempt struct {
 	ClonedFrom string `json:"clonedFrom,omitempty"`
 	// Committed is when the Go code last changed according to Git, or zero. Students can forge it.
 	Committed time.Time `json:"committed,omitzero"`
-	// WithoutData is set if the code has data files. It is the hash that the code had in ledgers of format 2 and older.
+	// WithoutData is set if the code has data files. It is the code's hash under Rules.OmitsDataFiles.
 	WithoutData string `json:"withoutData,omitempty"`
 	// Unreadable is "" unless an earlier upload of this student couldn't be opened. It then holds the placeholder hash
 	// that the earlier upload got as its Submission, because this attempt may be a readable copy of that upload.
@@ -248,8 +247,7 @@ type Row struct {
 	Draft     bool   `json:"draft,omitempty"`
 	// FreeDays is the number of free late days that earlier labs have left the student, or nil if the row has none.
 	FreeDays *int `json:"freeDays,omitempty"`
-	// TotalFreeDays is FreeDays plus the days that the student has used. It is nil if the row doesn't state it, as in
-	// the tables that release 0.11 wrote.
+	// TotalFreeDays is FreeDays plus the days that the student has used. It is nil if the row doesn't state it.
 	TotalFreeDays *int `json:"totalFreeDays,omitempty"`
 	// If a roster file has several rows for the student, they are combined into one Row. MoreExtensions holds the
 	// extensions after the first. OtherTeam is a second, conflicting team, which only causes a warning.
@@ -303,10 +301,10 @@ type Results struct {
 	Keys map[string]string `json:"keys,omitempty"` // the key of each stored result, by submission hash
 	// Regrade means that these results take precedence over earlier results for the same submissions.
 	Regrade bool `json:"regrade,omitempty"`
-	// NamesByYear means that a name such as 4A in the course file selects only the parts of the course's year. The
-	// releases up to 0.9 didn't set it.
+	// NamesByYear means that a name such as 4A in the course file selects only the parts of the course's year.
+	// See Log.ReadsNamesInAnyYear.
 	NamesByYear bool `json:"namesByYear,omitempty"`
-	// LabNamed means that the instructor chose the lab. Earlier releases didn't record that.
+	// LabNamed means that the instructor chose the lab.
 	LabNamed bool `json:"labNamed,omitempty"`
 	// LabDetected means that this batch chose a built-in lab from the course file and the submissions.
 	LabDetected bool `json:"labDetected,omitempty"`

@@ -216,7 +216,7 @@ func (l Log) resolve() *resolution {
 			e.DownloadWithdrawn = e.DownloadWithdrawn || file.Attempts != nil
 			e.Input = e.Input.replaceFile(&File{Source: file.Source})
 			if e.Input == nil {
-				e.dropRestored()
+				e.Restored = nil // the files that brought these students back are all withdrawn
 			}
 		}
 
@@ -233,7 +233,7 @@ func (l Log) resolve() *resolution {
 			dated := false
 			for _, file := range e.Input.Files() {
 				// A grade book whose contents were seen before is an old export, so it can't be a correction.
-				newBook := file.isBook() && e.correctsBooks() && !known[file.Contents]
+				newBook := file.isBook() && !e.Rules().KeepsBooks && !known[file.Contents]
 				correctable := file.IsList() || newBook
 				corrects := correctable && r.applyCorrection(&e, file, newCode || e.DownloadWithdrawn, undated)
 				known[file.Contents] = true

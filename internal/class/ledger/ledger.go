@@ -108,7 +108,7 @@ func readFiles(dir string) (files Log, err error) {
 		}
 
 		entry := &Entry{id: id}
-		readable := json.Unmarshal(b, entry) == nil && entry.Format >= 1 && entry.Format <= Format
+		readable := json.Unmarshal(b, entry) == nil && entry.hasKnownFormat()
 		if Hash(b) != id || !hasValidEmbedded(entry) {
 			return nil, i18n.Errorf("%s is damaged or was edited. Restore it from a backup", "%s 已损坏或被改动过。请从备份中恢复", name)
 		}
@@ -230,8 +230,8 @@ func (l Log) EntriesToMerge(other Log, from string, courses bool) (taken Log) {
 	for _, e := range l {
 		known[e.id] = true
 		own[e.id] = e.From == nil
-		// Folders from older versions of the grader store their state in batch.json. Two copies of such a folder may
-		// each have converted that file into an entry. Treat both entries as the same.
+		// Two copies of a folder may each have converted the same batch.json into an entry. Treat both entries as the
+		// same.
 		if e.Imported != "" {
 			known[e.Imported] = true
 		}
@@ -375,20 +375,4 @@ func (l Log) HasNamedLab() bool {
 func (l Log) HasDetectedLab() bool {
 	detected := slices.ContainsFunc(l, func(e *Entry) bool { return e.Results != nil && e.Results.LabDetected })
 	return detected && !l.HasNamedLab()
-}
-
-// HasLegacyNames reports whether the class was graded without Results.NamesByYear. The folder's own latest batch
-// decides, so that a merge changes none of its grades. Without such a batch, all merged folders must lack the field.
-func (l Log) HasLegacyNames() bool {
-	legacy := true
-	for _, e := range slices.Backward(l) {
-		switch {
-		case e.Results == nil:
-		case e.From == nil:
-			return !e.Results.NamesByYear
-		case e.Results.NamesByYear:
-			legacy = false
-		}
-	}
-	return legacy
 }

@@ -53,8 +53,8 @@ func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 	}
 
 	for _, name := range names {
-		// An earlier release may have accepted a Canvas file name that lms.Single no longer parses. In that case use
-		// the stored user ID to find the file ID, so that the order of the attempts doesn't change.
+		// A stored attempt can have a Canvas user ID although lms.Single doesn't parse its file name. In that case
+		// use the stored ID to find the file ID, so that the order of the attempts doesn't change.
 		user := cmp.Or(lms.Single(name).Number, a.Number)
 		if strings.HasPrefix(name, a.ID+"_"+a.Number+"_") { // see withTeamName
 			user = a.Number

@@ -52,7 +52,7 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 // lists the students in those files. An entry that was merged in from another results folder restores nobody.
 func (b *builder) restore(e *ledger.Entry, named []*mention) {
 	b.restored = nil
-	if storesRestored(e) || e.From != nil || isImported(e) {
+	if rules := e.Rules(); rules.ListsRestored || rules.GeneratedTables || e.From != nil {
 		return
 	}
 

@@ -4,13 +4,11 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/raftlab/raftlab/internal/class/ledger"
 )
 
 // This file handles a submission that the instructor passed to the grader twice, and that was read correctly only
-// once. An archive couldn't be opened at first, a Git clone was read at the wrong commit, or an earlier release left
-// out the data files. The type occurrence represents one reading of a submission.
+// once. An archive couldn't be opened at first, or a Git clone was read at the wrong commit. The type occurrence
+// represents one reading of a submission.
 
 // dropMisread removes the incorrect reading of a submission if the same submission was also read correctly. Otherwise
 // the student would seem to have submitted twice, and the submission time would go to the incorrect reading. It
@@ -51,56 +49,6 @@ func (b *builder) dropMisread() {
 	for _, s := range b.Students {
 		s.occurrences = slices.DeleteFunc(s.occurrences, isMisread)
 	}
-}
-
-// findRereadCode returns the attempts that an earlier release read without their data files, each with its first
-// complete reading. Such an attempt's hash has changed, although the student has submitted nothing new.
-func findRereadCode(log ledger.Log) map[*ledger.Attempt]*ledger.Attempt {
-	const firstFormatWithData = 3
-	reread := make(map[*ledger.Attempt]*ledger.Attempt)
-	incomplete := make(map[string][]*ledger.Attempt) // by CodeKey
-	for _, e := range log {
-		if e.Input == nil {
-			continue
-		}
-		for i := range e.Input.Attempts {
-			a := &e.Input.Attempts[i]
-			if e.Format < firstFormatWithData || e.Imported != "" {
-				incomplete[a.CodeKey()] = append(incomplete[a.CodeKey()], a)
-			}
-			if a.WithoutData == "" {
-				continue
-			}
-
-			asBefore := *a
-			asBefore.Submission = a.WithoutData
-			for _, old := range incomplete[asBefore.CodeKey()] {
-				if reread[old] == nil && mayBeSameUpload(old, a) {
-					reread[old] = a
-				}
-			}
-		}
-	}
-	return reread
-}
-
-// mayBeSameUpload reports whether nothing shows that two readings of a student's code come from different uploads.
-func mayBeSameUpload(a, b *ledger.Attempt) bool {
-	idA, idB := findCanvasFileID(a), findCanvasFileID(b)
-	otherFile := idA != 0 && idB != 0 && idA != idB
-	otherCommit := a.Commit != "" && b.Commit != "" && a.Commit != b.Commit
-	return !otherFile && !otherCommit
-}
-
-// completed returns a, or a copy with the hash that its code has together with its data files.
-func (b *builder) completed(a *ledger.Attempt) (_ *ledger.Attempt, formerHashes []string) {
-	whole := b.rereadCode[a]
-	if whole == nil {
-		return a, nil
-	}
-	c := *a
-	c.Submission = whole.Submission
-	return &c, []string{a.Submission}
 }
 
 // hadLabel reports whether this attempt had the given label while its code was read incorrectly. A label is a prefix

@@ -28,7 +28,8 @@ type Extension struct {
 	From  string         // the table's path or, for a grade book, its system, such as "Moodle"
 	// Resubmitted means that the student may have submitted again since the previous version of the table.
 	Resubmitted bool
-	Legacy      bool // an earlier release stored the table, in ledger format 1
+	// ReplacesOthers means that the extension cancels the student's extensions from other tables.
+	ReplacesOthers bool
 
 	submitted time.Time // the submission time in the same row, or zero; used to recognize an older export
 }
@@ -219,6 +220,7 @@ func (b *builder) applyTable(t *inputTable) {
 		from = string(t.Book.System)
 	}
 
+	rules := b.log[t.entry].Rules()
 	listed := t.listedExtensions()
 	statuses := WorksheetColumn(t.Book, "Status")
 	for i, row := range withoutReopenings(t.Table) {
@@ -270,8 +272,8 @@ func (b *builder) applyTable(t *inputTable) {
 			}
 		}
 		if t.fresh {
-			e := Extension{From: from, Legacy: b.log[t.entry].Legacy(), All: listed[s], submitted: reported.at}
-			if e.All == nil || e.Legacy {
+			e := Extension{From: from, ReplacesOthers: rules.SingleExtension, All: listed[s], submitted: reported.at}
+			if e.All == nil || rules.SingleExtension {
 				e.All = []ledger.Stamp{s.extensionIn(&row, from)}
 			}
 			e.Until = e.All[0]
@@ -287,7 +289,7 @@ func (b *builder) applyTable(t *inputTable) {
 	// list only the students who submitted this week.
 	if t.droppedStudents != nil && !t.HasTimes() {
 		for _, s := range t.droppedStudents {
-			s.recordExtension(Extension{From: from, Resubmitted: keepsUnlisted(b.log[t.entry])})
+			s.recordExtension(Extension{From: from, Resubmitted: rules.KeepsUnlisted})
 		}
 	}
 
@@ -306,7 +308,7 @@ func (b *builder) applyTable(t *inputTable) {
 // isFromDownload reports whether a row stands for a submission in a download, as opposed to a line of a spreadsheet.
 // Such a row exists even if the submission's files are missing.
 func isFromDownload(t *ledger.Table, row *ledger.Row) bool {
-	// Ledger format 1 doesn't mark roster files, but the rows of a roster file have no system other than Canvas.
+	// A stored roster file isn't always marked as one, but its rows have no system other than Canvas.
 	return t.Book == nil && t.Source != "" && row.System != lms.Plain && row.System != lms.Canvas
 }
 

@@ -137,7 +137,7 @@ func (b *builder) readGroups() map[string][]*group {
 
 		for _, s := range t.droppedStudents {
 			// A student whose row was deleted leaves the group only if the table still lists other members of it.
-			if g := s.groupAt(t.entry); g != nil && here[groupKey(g.name)] == g && !keepsUnlisted(b.log[t.entry]) {
+			if g := s.groupAt(t.entry); g != nil && here[groupKey(g.name)] == g && !b.log[t.entry].Rules().KeepsUnlisted {
 				b.addMembership(s, nil, t)
 			}
 		}
@@ -195,13 +195,13 @@ func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 // command on. If the table comes without submissions, a student's first group applies from the very beginning.
 func (b *builder) findStartEntry(m membership, earlier []membership) int {
 	c := b.commands[m.entry]
-	legacy := backdatesTeams(b.log[m.entry])
+	backdates := b.log[m.entry].Rules().BackdatesTeams
 	n := len(earlier)
 	changedSince := n > 0 && earlier[n-1].startEntry > c.origin
 	switch {
-	case n == 0 && (m.withoutDownload || legacy):
+	case n == 0 && (m.withoutDownload || backdates):
 		return 0
-	case c.newCode || legacy || changedSince:
+	case c.newCode || backdates || changedSince:
 		return m.entry
 	}
 	return c.origin
@@ -217,13 +217,12 @@ func (b *builder) primaryOccurrence(occurrences []*occurrence) *occurrence {
 		c := b.commands[o.entry]
 
 		passedAgain := o.download == primary.download && !c.newCode
-		corrects := passedAgain && (c.hasTeams || repeatCorrectsTeams(b.log[o.entry]))
+		corrects := passedAgain && (c.hasTeams || b.log[o.entry].Rules().RepeatCorrectsTeams)
 
 		earlierTimes := !c.latestTime.IsZero() && c.latestTime.Before(was.latestTime)
 		older := c.hasTeams && earlierTimes && o.download != primary.download
 
-		// Also prefer the whole team's submission to one member's copy. An earlier version of raftlab stored these
-		// copies without the team's name.
+		// Also prefer the whole team's submission to one member's copy, which may lack the team's name.
 		if corrects || older || o.coversWholeTeam(primary) {
 			primary = o
 		}

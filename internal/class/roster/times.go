@@ -196,7 +196,7 @@ func (b *builder) timeInSource(o *occurrence) timeReport {
 		// column of paths. Its times can then override other times. Downloads from Gradescope and Blackboard and an
 		// imported batch.json also provide both, but their times override nothing.
 		sameFile := t.entry == o.entry && t.Source == o.Source
-		reports := o.System == lms.Gradescope || o.System == lms.Blackboard || isImported(b.log[o.entry])
+		reports := o.System == lms.Gradescope || o.System == lms.Blackboard || b.log[o.entry].Rules().GeneratedTables
 		if sameFile && !reports {
 			st.fromRoster = true
 			st.stale = !t.fresh
@@ -378,7 +378,8 @@ func (b *builder) matchRemainingTimes(s *Student) {
 	for _, st := range unmatched {
 		all := sortBySubmission(candidates(st.entry))
 		n := len(all)
-		hasTarget := n == 1 || correctsLastAttempt(b.log[st.entry], st, all)
+		staysLast := n > 1 && st.at.After(all[n-2].submitTime.at)
+		hasTarget := n == 1 || (staysLast && b.log[st.entry].Rules().CorrectsLastAttempt)
 		mayCorrect := st.fromRoster && !s.isTimeUsed(st.at) && hasTarget
 		if mayCorrect && st.mayApplyTo(all[n-1].occurrence) && !b.isAboutMissingCode(st, all[n-1]) {
 			use(all[n-1], st)

@@ -39,7 +39,7 @@ const (
 	LockFile     = LockDir + "/lock"
 	CourseFile   = "grade.toml"
 	GradingsDir  = ".gradings"
-	LabLockFile  = "grade.lock" // release 0.12 wrote it instead of GradingsDir
+	LabLockFile  = "grade.lock" // obsolete: grade batch accepts it, and deletes it
 	HistoryFile  = "history.json"
 )
 

@@ -5,7 +5,6 @@ package instructor
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -109,22 +108,9 @@ func (c *Commands) progress(files []string) error {
 
 // readLearner summarizes the JSON of a progress file. ok is false if data is not a progress file.
 func readLearner(data []byte) (l learner, ok bool) {
-	type answers struct {
-		Right []string `json:"right"`
-		Of    int      `json:"of"`
-	}
-	var file struct {
-		Raftlab string              `json:"raftlab"`
-		Version float64             `json:"version"`
-		Done    []string            `json:"done"`
-		Quiz    map[string]*answers `json:"quiz"`
-	}
-	if err := json.Unmarshal(data, &file); err != nil || file.Raftlab != "progress" {
+	file, ok := parseProgress(data)
+	if !ok {
 		return l, false
-	}
-
-	if file.Version < 3 {
-		file.Done = convertExamIDs(file.Done)
 	}
 
 	for _, id := range file.Done {
@@ -174,32 +160,4 @@ func countExercises(done []string) (exercises, exams int) {
 		}
 	}
 	return exercises, exams
-}
-
-// convertExamIDs converts the IDs of versions 1 and 2, in which an exam stored the IDs of its lab parts. The old IDs
-// are explained in site/src/lesson/sharedExamIds.ts.
-func convertExamIDs(old []string) []string {
-	has := func(id string) bool { return slices.Contains(old, id) }
-	began := slices.ContainsFunc(old, func(id string) bool { return strings.HasPrefix(id, "steps/") })
-	done := slices.DeleteFunc(slices.Clone(old), func(id string) bool { return strings.Contains(id, "/code/") })
-
-	for _, e := range steps.All() {
-		if len(e.Exam) == 0 {
-			continue
-		}
-		passed, rewritten, inLab := began, true, false
-		for _, part := range e.Exam {
-			id := "code/" + part
-			passed = passed && has(id)
-			rewritten = rewritten && has("rewrite/"+id)
-			inLab = inLab || (has("lab/"+id) && !has("both/"+id))
-		}
-		switch {
-		case passed && !inLab:
-			done = append(done, "exams/"+e.Exam[0])
-		case rewritten:
-			done = append(done, "rewrites/"+e.Exam[0])
-		}
-	}
-	return done
 }

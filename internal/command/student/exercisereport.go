@@ -120,7 +120,7 @@ func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
 	if has("main.go") {
 		r.writeOffer(w, words.Run, run)
 	} else {
-		// A folder from an earlier release lacks the program.
+		// "grade init" adds the missing program.
 		r.writeOffer(w, words.Run, "grade init "+folder+lang, run)
 	}
 

@@ -1,7 +1,7 @@
 package student
 
-// This file implements "grade init" for a folder that has a learner's Raft already. It adds the program for "go run .",
-// which folders from earlier releases lack, and a lab that needs nothing but that Raft, such as kv.
+// This file implements "grade init" for a folder that has a learner's Raft already. It adds the program for "go run ."
+// if the folder lacks it, and a lab that needs nothing but that Raft, such as kv.
 
 import (
 	"cmp"

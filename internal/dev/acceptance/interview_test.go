@@ -122,11 +122,3 @@ func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Qu
 	}
 	return questions
 }
-
-// Results folders still have questions about restarts (kind 3) and timeouts (kind 5), whose answers can be false.
-func TestStoredQuestionsOfRetiredKindsAreNotAsked(t *testing.T) {
-	stored := []grader.Question{{Kind: 3, Record: 1}, {Kind: 0, Record: 2}, {Kind: 5, Record: 3}}
-	if got := grader.ChooseQuestions(stored, 1); len(got) != 1 || got[0].Record != 2 {
-		t.Errorf("%+v", got)
-	}
-}

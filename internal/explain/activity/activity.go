@@ -65,7 +65,7 @@ type Path struct {
 type SourceLine struct {
 	File string `json:"file"`
 	Line int    `json:"line"`
-	// Function is the function that contains the line. Results of release 0.10 and earlier lack it.
+	// Function is the function that contains the line, or "" if that is unknown.
 	Function string `json:"function,omitempty"`
 	Text     string `json:"text"`
 	// Values lists the known operands and changes, such as "args.Term=2 rf.role: candidate→follower". The

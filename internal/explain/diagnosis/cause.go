@@ -35,7 +35,7 @@ type Cause struct {
 	//   - "harmless": a forbidden action in a run that passed
 	//   - "waste": an action that wastes messages in a run that passed
 	//
-	// Kind is empty in the results of early releases, which have only a Title.
+	// Kind is empty if it is unknown. The cause then has only a Title.
 	Kind string `json:"kind,omitempty"`
 
 	// Title is the heading for the Kind.
@@ -50,7 +50,7 @@ type Cause struct {
 	// are none if the program's variables weren't recognized.
 	Lines []Line `json:"lines,omitempty"`
 	// Paths holds the code that ran around Lines, in the order of execution. A path's title names the server and the
-	// time. A cause without an execution trace has no paths, and neither do the results of release 0.10 and earlier.
+	// time. A cause without an execution trace has no paths.
 	Paths []activity.Path `json:"paths,omitempty"`
 	// Stack is the stack trace of the goroutine that holds the lock in a deadlock, if it is known.
 	Stack string `json:"stack,omitempty"`
@@ -111,7 +111,7 @@ func (c *Cause) setKind(kind string) {
 // may quote correct code. For example, a correct deletion loses a write if the shard's new owner never stored it.
 // c may be nil.
 func (c *Cause) IsProven() bool {
-	return c != nil && (c.Kind == kindWrong || isWrongStepWithoutKind(c))
+	return c != nil && c.Kind == kindWrong
 }
 
 // IsDamage reports whether a cause is a place where a service loses or repeats a write.

@@ -38,7 +38,7 @@ import (
 type History struct {
 	Title i18n.Text `json:"title"`
 	Rows  []Row     `json:"rows"` // oldest first
-	// Heading goes above the marked row's sentence. Results of earlier releases lack it, and their Mark is only a phrase.
+	// Heading goes above the marked row's sentence. Without a Heading, the row's Mark is only a phrase.
 	Heading i18n.Text `json:"heading,omitzero"`
 	// Notes follow the rows in a detailed report.
 	Notes []i18n.Text `json:"notes,omitempty"`

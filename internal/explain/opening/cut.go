@@ -91,7 +91,7 @@ func (q Quote) markCuts() {
 			numbers[first] = append(numbers[first], l.Line)
 			previous = first
 		default:
-			name := cmp.Or(l.Function, l.File) // old results lack the functions
+			name := cmp.Or(l.Function, l.File) // the function may be unknown
 			if !named[name] {
 				functions[previous] = append(functions[previous], name)
 			}

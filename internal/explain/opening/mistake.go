@@ -30,7 +30,7 @@ func MistakeKey(f *grader.Failure) string {
 	return c.Requirement() + " " + functionOf(leads[0])
 }
 
-// functionOf identifies the function of l. Results of early releases name no functions, so the line stands in.
+// functionOf identifies the function of l. If that is unknown, the line stands in.
 func functionOf(l Line) string {
 	if l.Function == "" {
 		return l.Place()

@@ -3,8 +3,8 @@
 // The terminal's report, the website and the HTML replay each draw a failure in their own way, but they must agree on
 // what matters most. A page shows the whole [Opening] without a click, and may fold everything else.
 //
-// An Opening is derived from a failure and never stored. So it also exists for the results of earlier releases, and it
-// can't reveal a line that grader.TestResult.WithoutLines has removed.
+// An Opening is derived from a failure and never stored. So every result has one, and it can't reveal a line that
+// grader.TestResult.WithoutLines has removed.
 package opening
 
 import (

@@ -58,7 +58,7 @@ type Config struct {
 type shardTracker struct {
 	servers, groupSize int
 	types              *payload.Types
-	// oldNumbers is set if the test counts groups from firstGroup even since 2025, as the labs of earlier releases do.
+	// oldNumbers is set if the test counts groups from firstGroup even since 2025, as a stored copy of a lab may.
 	// The steps then do the same, so that they match the run's calls and its failure.
 	oldNumbers bool
 

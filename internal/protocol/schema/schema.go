@@ -106,9 +106,8 @@ func (v *Schema) orDefault() *Schema {
 	return v
 }
 
-// Trusting is a schema that reads messages like an older version of raftlab (commit 47a1d1d5). It relies on the usual
-// names, and ignores most unrecognized fields in AppendEntries requests and in replies. It is needed to repeat the
-// runs that the older version saved, because the schema affects which faults a test injects.
+// Trusting is a schema that relies on the usual names, and ignores most unrecognized fields in AppendEntries requests
+// and in replies. Some saved failures repeat only with it, because the schema affects which faults a test injects.
 var Trusting = &Schema{trusting: true}
 
 // Err returns an error if the WebAssembly engine failed while the schema was being learned. The schema may then be

@@ -51,7 +51,7 @@ func (s *server) Element(path []string) string {
 		return ""
 	}
 	if len(texts) > 1 {
-		// The program in a failure that release 0.8 or earlier saved ignores the path, and reports all fields.
+		// The program in a saved failure may ignore the path, and report all fields.
 		return ElementInText(pairUp(texts), path)
 	}
 	return cmp.Or(texts[0], Absent)

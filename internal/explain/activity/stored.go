@@ -1,10 +1,16 @@
 package activity
 
+// This file reads the activities in stored results. They have no version, and have only gained fields.
+//
+//   - A missing Wait.Kind is derived from the wait's text.
+//   - A missing Wait.Idle depends on the node's other waits, and grader.Result.Upgrade derives it.
+//   - SourceLine.Function is missing up to release 0.10, and stays empty.
+
 import "encoding/json"
 
-// legacyWaitKinds maps the English Wait.State of an old stored result to its kind. The keys are the old wording, so
+// waitKindsByState maps the English Wait.State of an old stored result to its kind. The keys are the old wording, so
 // they must not change when the messages are reworded.
-var legacyWaitKinds = map[string]WaitKind{
+var waitKindsByState = map[string]WaitKind{
 	"sends on a nil channel":      OnNilChannel,
 	"receives from a nil channel": OnNilChannel,
 	"waits in Cond.Wait":          OnCond,
@@ -17,7 +23,7 @@ func (w *Wait) UnmarshalJSON(data []byte) error {
 		return err
 	}
 	if w.Kind == "" {
-		w.Kind = legacyWaitKinds[w.State.En]
+		w.Kind = waitKindsByState[w.State.En]
 	}
 	return nil
 }

@@ -1,10 +1,20 @@
 package grader
 
-// This file reads the results that earlier releases wrote.
+// This file reads the results that any release has stored, so that reports see only today's shape.
+//
+//   - Format 1 (release 0.1) has other keys, some plain strings where there are objects now, and texts only in English.
+//     FromFormat1 converts it.
+//   - Format 2 is the current one, and has only gained fields. Result.Upgrade derives Failure.EvidenceWithLines and the
+//     marks of idle waits. The files stored.go of the packages diagnosis and activity derive the kinds of causes and of
+//     waits.
+//
+// Other fields can't be derived, and stay empty: Result.Rules, TestResult.MITName, TestResult.WaivedRuns and the heading
+// of a key's history. Results up to release 0.10 also lack the paths of a cause, and the functions of source lines.
 
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -97,9 +107,38 @@ func updateResult(v map[string]any) {
 	}
 }
 
-// isUnmarkedEvidenceWithLine reports whether an item of Failure.Evidence names a source line. Today's results list
-// such items in Failure.EvidenceWithLines, but in older results, only the text tells. The prefixes are the old
-// wording, so they must not change when the messages are reworded.
-func isUnmarkedEvidenceWithLine(evidence i18n.Text) bool {
+// Upgrade fills in the fields that a stored result may lack. Call it after decoding a result. It changes nothing in a
+// result of this release.
+func (r *Result) Upgrade() {
+	for _, part := range append(slices.Clip(r.Parts), PartResult{Tests: r.Further}) {
+		for i := range part.Tests {
+			part.Tests[i].Upgrade()
+		}
+	}
+}
+
+// Upgrade is like [Result.Upgrade], for a test that was stored alone.
+func (t *TestResult) Upgrade() {
+	t.Failure.upgrade()
+	t.Waived.upgrade()
+}
+
+// upgrade does nothing if f is nil.
+func (f *Failure) upgrade() {
+	if f == nil {
+		return
+	}
+
+	f.markIdleWaits()
+	for _, e := range f.Evidence {
+		if revealsLine(e) && !slices.Contains(f.EvidenceWithLines, e) {
+			f.EvidenceWithLines = append(f.EvidenceWithLines, e)
+		}
+	}
+}
+
+// revealsLine recognizes an item of Failure.Evidence that names a source line, in a result without EvidenceWithLines.
+// The prefixes are the old wording, so they must not change when the messages are reworded.
+func revealsLine(evidence i18n.Text) bool {
 	return strings.HasPrefix(evidence.En, "grade held a goroutine") || strings.HasPrefix(evidence.En, "grade vet, ")
 }

@@ -19,6 +19,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/class/ledger"
 )
 
 // releasedFolders lists results folders from earlier versions of the grader, with their course files. A version is
@@ -45,6 +47,11 @@ func unpackRelease(t *testing.T, release string) string {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, files); err != nil {
 		t.Fatal(err)
+	}
+
+	// The instructor maintains this lab, and has followed the upgrade step for the argument "after".
+	if text, err := fs.ReadFile(files, "lab/mine.star"); err == nil {
+		writeFile(t, filepath.Join(dir, "lab", "mine.star"), bytes.ReplaceAll(text, []byte(`, after = "mine"`), nil))
 	}
 	return dir
 }
@@ -324,5 +331,18 @@ func TestFactsOfFormat1(t *testing.T) {
 	// Withdraw the worksheet that gives the time of Gil's second attempt. A note must then name Gil.
 	if b := run("w2.csv"); !strings.Contains(fmt.Sprint(b.Unresolved), "Gil") {
 		t.Error(b.Unresolved)
+	}
+}
+
+// Results folders still have questions about restarts (kind 3) and timeouts (kind 5), whose answers can be false.
+func TestStoredQuestionsOfRetiredKindsAreDropped(t *testing.T) {
+	s := &Store{dir: t.TempDir()}
+	key := ledger.Hash(nil)
+	stored := storedTrace{Interview: &Interview{Questions: []grader.Question{{Kind: 3}, {Kind: 0, Record: 2}, {Kind: 5}}}}
+	if err := disk.Write(s.path("traces", key, ".json"), indentedJSON(stored)); err != nil {
+		t.Fatal(err)
+	}
+	if got := s.readTrace(key).Interview.Questions; len(got) != 1 || got[0].Record != 2 {
+		t.Errorf("got %+v, want only the question of kind 0", got)
 	}
 }

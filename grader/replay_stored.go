@@ -1,6 +1,13 @@
 package grader
 
-// This file reads the saved failures (Reproducers) that earlier releases wrote.
+// This file reads the saved failures (Reproducers) that any release has written, and repeats their runs exactly.
+//
+//   - Format 1 (release 0.1) has other names for the program, the reference Raft and the scenario's file. Its
+//     server.wasm doesn't run on today's grader, so the student's files are compiled again.
+//   - Format 2 is the current one. It doesn't record the rules that the run followed, so withSavedRules tries them. It
+//     also doesn't say whether the code is based on MIT's repository.
+//
+// A server.wasm of release 0.8 or earlier can't report one element of a variable, and answers with all variables.
 
 import (
 	"context"
@@ -15,9 +22,12 @@ import (
 // scenarioFile1 is the name of the scenario file inside a saved failure in the old format 1.
 const scenarioFile1 = "world.star"
 
-// migrate1 converts a saved failure from the old format 1 (as of commit 2a099c0) to the current format. `head` is the
-// content of the archive's failure.json.
-func (r *Reproducer) migrate1(head []byte) error {
+// decodeHead decodes the archive's failure.json into r, and converts r from format 1 if necessary.
+func (r *Reproducer) decodeHead(head []byte) error {
+	if err := json.Unmarshal(head, r); err != nil || r.Format != 1 {
+		return err
+	}
+
 	var old struct {
 		Subject string `json:"subject"`
 	}
@@ -26,7 +36,12 @@ func (r *Reproducer) migrate1(head []byte) error {
 	}
 
 	r.Format = ReproducerFormat
-	r.Raft = r.Raft.Current()
+	switch r.Raft {
+	case "own":
+		r.Raft = SubmittedRaft
+	case "core":
+		r.Raft = ReferenceRaft
+	}
 	r.Kind = old.Subject
 	r.Rebuild = old.Subject == "module"
 	if scenario, ok := r.files[scenarioFile1]; ok {
@@ -47,14 +62,14 @@ func (r *Reproducer) rebuild(ctx context.Context, lab *Lab, cacheDir string) (*P
 		build.Options{ModuleDir: cacheDir})
 }
 
-// withLegacyBehavior returns a variant of p that behaves like an earlier release, if that is needed to reproduce the
+// withSavedRules returns a variant of p that behaves like an earlier release, if that is needed to reproduce the
 // run saved in r. Otherwise it returns p. Earlier releases differed in three ways:
 //
 //   - A violation failed the counterparts of MIT's tests even if the course's tester could not see it.
 //   - No test allowed a snapshot to reset the service to an older state. Today, the counterparts of MIT's tests do.
 //   - RPCs were interpreted by their names alone. Today, the grader learns their meaning (the message schema) by
 //     running the program. Tests time their faults by that meaning, so a program with unusual names got other faults.
-func (r *Reproducer) withLegacyBehavior(ctx context.Context, p *Program) *Program {
+func (r *Reproducer) withSavedRules(ctx context.Context, p *Program) *Program {
 	// The function `repeats` reports whether a program reproduces the saved run exactly.
 	repeats := func(p *Program) bool {
 		p, t, err := r.resolveTest(p)

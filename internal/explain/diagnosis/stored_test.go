@@ -3,11 +3,9 @@ package diagnosis
 import (
 	"encoding/json"
 	"testing"
-
-	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// IsWrongStep reports whether a cause is an action that Raft forbids. It must decide by the Kind, and may use the
+// IsProven reports whether a cause is an action that Raft forbids. It must decide by the Kind, and may use the
 // title only if there is no Kind.
 func TestWrongStepsAreRecognizedInAnyWording(t *testing.T) {
 	for _, c := range []struct {
@@ -19,8 +17,10 @@ func TestWrongStepsAreRecognizedInAnyWording(t *testing.T) {
 		{"", "First wrong step", true}, // earlier releases stored no Kind
 		{"", "Where progress stops", false},
 	} {
-		if got := (&Cause{Kind: c.kind, Title: i18n.Verbatim(c.title)}).IsProven(); got != c.want {
-			t.Errorf("%+v: got %v", c, got)
+		var stored Cause
+		err := json.Unmarshal([]byte(`{"kind": "`+c.kind+`", "title": {"en": "`+c.title+`"}}`), &stored)
+		if got := stored.IsProven(); err != nil || got != c.want {
+			t.Errorf("%+v: got %v, %v", c, got, err)
 		}
 	}
 }

@@ -1,0 +1,40 @@
+package batch
+
+// This file finds out what earlier releases uploaded to the LMS.
+//
+//   - The first releases kept no histories of uploads in highest.json. They are rebuilt from the last two grade books.
+//   - Later histories can lack writtenGrade.Assignment.
+//   - Releases up to 0.13 uploaded reports to Moodle as comments, which a new grade doesn't replace.
+
+import "github.com/raftlab/raftlab/grader/batch/lms"
+
+// rebuildUploadHistories fills the histories of a folder that stores none. `past` is its last grade book, or nil.
+func (s *Store) rebuildUploadHistories(histories map[string]uploadHistory, past *pastBook) {
+	if past != nil && past.uploads != nil {
+		importUploads(histories, s.readPastBook("grades.previous.json"))
+		importUploads(histories, past)
+	}
+}
+
+// importUploads adds the grades that an earlier command wrote for upload to each student's history of uploads. `past`
+// is that command's grade book, or nil.
+func importUploads(histories map[string]uploadHistory, past *pastBook) {
+	if past == nil {
+		return
+	}
+
+	for _, u := range past.uploads {
+		b := lmsBook{GradeBook: &lms.GradeBook{System: u.System}, exportID: "unknown"}
+		for _, s := range u.Students {
+			h := histories[s.ID]
+			if h == nil {
+				continue
+			}
+			// The instructor already agreed to replace the old grade, so don't treat it as a manual edit.
+			if s.Outcome == lms.Changed {
+				h.add(b, "", lms.Change{New: s.Old})
+			}
+			h.add(b, "", s.Change)
+		}
+	}
+}
