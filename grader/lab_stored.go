@@ -8,10 +8,7 @@ import (
 	"bytes"
 	"embed"
 	"io/fs"
-	"maps"
 	"path"
-	"regexp"
-	"slices"
 	"strings"
 
 	"golang.org/x/tools/txtar"
@@ -107,25 +104,4 @@ func (r releasedFiles) Open(name string) (fs.File, error) {
 		return r.all.Open(base)
 	}
 	return r.all.Open(path.Join(r.name, name))
-}
-
-// builtInPath matches a quoted path such as "kv/work.star".
-var builtInPath = regexp.MustCompile(`["'](\./)?(raft|kv|kvraft|kvsrv|lock)/\w+\.star`)
-
-// addMissingBaseLabs completes a saved failure of 0.2, whose lab could use the files of built-in labs, but was saved
-// without them. Later releases save those labs too.
-func (r *Reproducer) addMissingBaseLabs() {
-	const dir = "lab/" + script.BaseLabsDir + "/"
-	names := slices.Collect(maps.Keys(r.files))
-	isBaseFile := func(name string) bool { return strings.HasPrefix(name, dir) }
-	usesBaseFile := func(name string) bool { return path.Ext(name) == ".star" && builtInPath.Match(r.files[name]) }
-	if slices.ContainsFunc(names, isBaseFile) || !slices.ContainsFunc(names, usesBaseFile) {
-		return
-	}
-
-	all := openReleased(labsOfSecondRelease)
-	names, _ = fs.Glob(all, "*/*.star") // the pattern is valid
-	for _, name := range names {
-		r.files[dir+name], _ = fs.ReadFile(all, name) // the archive is embedded
-	}
 }

@@ -7,14 +7,22 @@ package grader
 //   - Format 2 is the current one. It doesn't record the rules that the run followed, so withSavedRules tries them. It
 //     also doesn't say whether the code is based on MIT's repository.
 //
-// A server.wasm of release 0.8 or earlier can't report one element of a variable, and answers with all variables.
+// A failure of release 0.2 lacks the built-in labs that its lab uses. A server.wasm of release 0.8 or earlier can't
+// report one element of a variable, and answers with all variables.
 
 import (
 	"context"
 	"encoding/json"
+	"io/fs"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
@@ -106,4 +114,25 @@ func (r *Reproducer) withSavedRules(ctx context.Context, p *Program) *Program {
 		}
 	}
 	return p
+}
+
+// builtInPath matches a quoted path such as "kv/work.star".
+var builtInPath = regexp.MustCompile(`["'](\./)?(raft|kv|kvraft|kvsrv|lock)/\w+\.star`)
+
+// addMissingBaseLabs completes a saved failure of 0.2, whose lab could use the files of built-in labs, but was saved
+// without them. Later releases save those labs too.
+func (r *Reproducer) addMissingBaseLabs() {
+	const dir = "lab/" + script.BaseLabsDir + "/"
+	names := slices.Collect(maps.Keys(r.files))
+	isBaseFile := func(name string) bool { return strings.HasPrefix(name, dir) }
+	usesBaseFile := func(name string) bool { return path.Ext(name) == ".star" && builtInPath.Match(r.files[name]) }
+	if slices.ContainsFunc(names, isBaseFile) || !slices.ContainsFunc(names, usesBaseFile) {
+		return
+	}
+
+	all := openReleased(labsOfSecondRelease)
+	names, _ = fs.Glob(all, "*/*.star") // the pattern is valid
+	for _, name := range names {
+		r.files[dir+name], _ = fs.ReadFile(all, name) // the archive is embedded
+	}
 }

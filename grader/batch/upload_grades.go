@@ -465,20 +465,6 @@ func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
 	return filled && differs
 }
 
-// findOldReports adds the grades that a draft changes to u.oldReports, if their comment in Moodle has a report.
-func (u *uploader) findOldReports(d *draft) {
-	comments := roster.WorksheetColumn(d.book.GradeBook, "Feedback comments")
-	for i, p := range d.book.People() {
-		if change := d.file.Changes[i]; change.Outcome == lms.Changed && reportInComment.MatchString(comments[p.Number]) {
-			u.oldReports[d.book.students[i]] = change.Old + " → " + change.New
-		}
-	}
-}
-
-// reportInComment matches the reports that the releases up to 0.13 uploaded as comments to Moodle. The export
-// drops the line break after the name, as in "Ada Lovelace15 of 20 points". A teacher's own "8 of 10 points" differs.
-var reportInComment = regexp.MustCompile(`\pL\d[\d.]* (of [\d.]+ points|分（满分)`)
-
 // notePoints adds a note if the assignment's maximum points in the LMS are unknown, or differ from the lab's maximum.
 // It also adds a note if the upload will create a new assignment.
 func (b *GradeBook) notePoints(file *Upload, exported bool) {

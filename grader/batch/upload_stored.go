@@ -6,7 +6,12 @@ package batch
 //   - Later histories can lack writtenGrade.Assignment.
 //   - Releases up to 0.13 uploaded reports to Moodle as comments, which a new grade doesn't replace.
 
-import "github.com/raftlab/raftlab/grader/batch/lms"
+import (
+	"regexp"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/internal/class/roster"
+)
 
 // rebuildUploadHistories fills the histories of a folder that stores none. `past` is its last grade book, or nil.
 func (s *Store) rebuildUploadHistories(histories map[string]uploadHistory, past *pastBook) {
@@ -38,3 +43,17 @@ func importUploads(histories map[string]uploadHistory, past *pastBook) {
 		}
 	}
 }
+
+// findOldReports adds the grades that a draft changes to u.oldReports, if their comment in Moodle has a report.
+func (u *uploader) findOldReports(d *draft) {
+	comments := roster.WorksheetColumn(d.book.GradeBook, "Feedback comments")
+	for i, p := range d.book.People() {
+		if change := d.file.Changes[i]; change.Outcome == lms.Changed && reportInComment.MatchString(comments[p.Number]) {
+			u.oldReports[d.book.students[i]] = change.Old + " → " + change.New
+		}
+	}
+}
+
+// reportInComment matches the reports that the releases up to 0.13 uploaded as comments to Moodle. The export
+// drops the line break after the name, as in "Ada Lovelace15 of 20 points". A teacher's own "8 of 10 points" differs.
+var reportInComment = regexp.MustCompile(`\pL\d[\d.]* (of [\d.]+ points|分（满分)`)

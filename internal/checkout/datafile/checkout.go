@@ -185,8 +185,8 @@ func ReadFile(fsys fs.FS, dir, name string) ([]byte, Reason) {
 	case len(data) > MaxSize:
 		return nil, tooLarge
 	case len(data) == 0:
-		// In a submission that release 0.11 stored, every data file looks empty. A program that has defaults for a
-		// missing config.json must not get an empty one instead.
+		// If a submission was stored without its data files, each of them looks empty. A program that has defaults
+		// for a missing config.json must not get an empty one instead.
 		return nil, isEmpty
 	}
 	return data, 0
