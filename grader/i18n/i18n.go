@@ -38,16 +38,6 @@ func Sprintf(en, zh string, args ...any) Text {
 	return New(fmt.Sprintf(en, localizeArgs("en", args)...), fmt.Sprintf(zh, localizeArgs("zh", args)...))
 }
 
-// Renamed returns the hint "OLD is now CURRENT" for a user who wrote an outdated name. The first argument is the place
-// where the user wrote the name, such as "grade.toml:2", or "" if the name is not in a file.
-func Renamed(at, old, current string) Text {
-	hint := Sprintf("%s is now %s", "%s 现在写作 %s", old, current)
-	if at == "" {
-		return hint
-	}
-	return Text{at + ": ", at + "："}.Add(hint)
-}
-
 // localizeArgs returns a copy of args in which each Text is replaced by its string in the language lang.
 func localizeArgs(lang string, args []any) []any {
 	out := make([]any, len(args))
