@@ -65,7 +65,7 @@ export type Mistake = Reason & {
  * checker cannot go back in time, so a run that was rewound needs a new checker.
  */
 export class GoalChecker {
-  /** Whether the subgoals list the learner's actions. False for challenges and for older lesson files. */
+  /** Whether the subgoals list the learner's actions. False if they are all predicates, as in a challenge. */
   readonly isChecklist: boolean;
   /** The time at which the last subgoal completed, or null if the goal is not reached yet. */
   solvedAt: number | null = null;

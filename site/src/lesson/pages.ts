@@ -79,7 +79,7 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
     const earlierPages = i === sections.length - 1 ? [] : pages;
     const previous = earlierPages.at(-1);
     const inheritedScript = tasks.length === 0 && previous?.tasks.length === 0 ? previous.script : '';
-    // legacyFormat.ts generates scripts named page-N for older lesson files.
+    // The scripts named page-N come from the key `pages` of lesson.json (see schema.ts).
     const ownScript = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find(
       (id) => lesson.scripts?.[id],
     );

@@ -2,7 +2,6 @@
 // validate the lessons against this schema. The schema doesn't check that actions can be executed. The tests check
 // that by playing each task's solution.
 import { z } from 'astro/zod';
-import { migrateLesson } from './legacyFormat.ts';
 
 const nonEmpty = z.string().trim().min(1);
 export const textSchema = z.strictObject({ en: nonEmpty, zh: nonEmpty });
@@ -297,8 +296,18 @@ export const questionSchema = z.strictObject({
 });
 export type Question = z.infer<typeof questionSchema>;
 
+/**
+ * Expands the shorthand `pages`, which maps a page's number to the actions of its picture, into scripts named page-N.
+ */
+function expandPages(lesson: unknown): unknown {
+  const { pages, scripts, ...rest } = lesson as { pages?: object; scripts?: object };
+  if (!pages) return lesson;
+  const named = Object.entries(pages).map(([number, actions]) => [`page-${number}`, { actions }]);
+  return { ...rest, scripts: { ...Object.fromEntries(named), ...scripts } };
+}
+
 export const lessonSchema = z.preprocess(
-  migrateLesson,
+  expandPages,
   z
     .strictObject({
       scenario,

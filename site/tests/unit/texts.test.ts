@@ -9,7 +9,7 @@ import { EVENT_KEYS, lessonSchema, questionSchema, STATE_KEYS, textSchema } from
 import { readLabFile, readLesson } from './course.ts';
 
 const names = lessonNames() as string[];
-/** A lesson.json in an older format, which has no stories (narrated animations). */
+/** A lesson.json without stories (narrated animations). */
 const FIXTURE = readFileSync(new URL('../fixtures/lesson.json.txt', import.meta.url), 'utf8');
 const HANDOUTS = ['raft/handout/en.md', 'raft/handout/zh.md'];
 
@@ -74,61 +74,11 @@ test('a mistake in a lesson is found and named', () => {
   }
 });
 
-test('a lesson in the first form of lesson.json is read', () => {
-  const now = lessonSchema.parse(JSON.parse(FIXTURE));
-  const was = {
-    ...now,
-    scenario: {
-      ...{ kind: 'raft', servers: 3, clients: 1, seed: 7, exact: true, speed: 0.1 },
-      config: { electionMs: [150, 300], heartbeatMs: 50, latencyMs: [10, 20], reads: 'any' },
-      load: [{ client: 'C1', op: 'add', value: 'x 10', everyMs: 300 }],
-    },
-    tasks: now.tasks.map((t, i) => ({
-      ...t,
-      scenario: [
-        { config: { reads: 'log' }, actions: [{ at: 100, do: 'timeOut', server: 'S1' }] },
-        { load: [], config: { reads: 'log' } },
-        { kind: 'lock', clients: 2, config: { policy: 'goOnAlone' } },
-      ][i],
-      solution: [
-        { at: 10, do: 'crash', server: 'leader', between: 'save' },
-        { at: 20, do: 'partition', groups: [['S1', 'C1'], ['rest']] },
-        { at: 30, do: 'propose', server: 'leader', value: 'a' },
-        { at: 40, do: 'propose', server: 'leader', value: 'b', times: 3 },
-        { at: 50, do: 'client', client: 'C1', op: 'put', key: 'x', value: '1' },
-        { at: 60, do: 'client', client: 'C1', op: 'get', key: 'x', server: 'S2' },
-        { at: 70, do: 'delay', from: 'S1', to: 'S2', ms: 50 },
-        { at: 80, do: 'set', name: 'latencyMs', value: [10, 20] },
-        { at: 90, do: 'healAll' },
-      ],
-    })),
-  };
-
-  const { scenario, tasks } = lessonSchema.parse(was);
-  const head = ['kind raft', 'servers 3', 'clients 1', 'seed 7', 'exact'];
-  const times = ['set electionMs 150 300', 'set heartbeatMs 50', 'set latencyMs 10 20'];
-  assert.deepEqual(scenario.script, [...head, ...times, 'set reads any', 'load C1 add 300 x 10']);
-  assert.deepEqual(tasks[0]!.scenario, { script: ['set reads log'], actions: ['100 timeOut S1'] });
-  assert.deepEqual(tasks[1]!.scenario!.script, [...head, ...times, 'set reads log']);
-  assert.deepEqual(tasks[2]!.scenario!.script!.slice(0, 3), ['kind lock', 'servers 3', 'clients 2']);
-  assert.deepEqual(tasks[0]!.solution, [
-    '10 crash leader save',
-    '20 partition S1,C1/rest',
-    '30 propose leader 1 a',
-    '40 propose leader 3 b',
-    '50 client C1 put - x 1',
-    '60 client C1 get S2 x',
-    '70 delay S1 S2 50',
-    '80 set latencyMs 10 20',
-    '90 healAll',
-  ]);
-});
-
 test('a lesson with `pages` and ::cluster is read', () => {
   const file = JSON.parse(FIXTURE);
-  const old = lessonSchema.parse(file);
-  const pages = buildPages(old, parseSections(`Text\n\n::cluster\n\n${'## Page\n\n'.repeat(5)}`), 'Title');
-  assert.deepEqual(initialPageScenario(old, pages[4]!).actions, file.pages[5]);
+  const lesson = lessonSchema.parse(file);
+  const pages = buildPages(lesson, parseSections(`Text\n\n::cluster\n\n${'## Page\n\n'.repeat(5)}`), 'Title');
+  assert.deepEqual(initialPageScenario(lesson, pages[4]!).actions, file.pages[5]);
 });
 
 test('the hints are complete', () => {
