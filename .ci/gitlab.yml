@@ -73,9 +73,7 @@ grade:
           if [ "$GRADE_VERSION" != latest ]; then git -C "$tools/raftlab" checkout -q "$GRADE_VERSION"; fi
           make -C "$tools/raftlab" install
         else
-          # Older releases have no installer.
-          go run "github.com/raftlab/raftlab/cmd/install@$GRADE_VERSION" ||
-            go install "github.com/raftlab/raftlab/cmd/grade@$GRADE_VERSION"
+          go run "github.com/raftlab/raftlab/cmd/install@$GRADE_VERSION"
         fi
       fi
     - set -- --lang "$GRADE_LANG" --color never --format junit=junit.xml --format markdown=feedback.md
