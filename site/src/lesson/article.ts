@@ -38,8 +38,6 @@ const figureSchema = scriptSchema
 const sectionSchema = z.strictObject({
   /** The section's URL fragment, which is the same in both languages. */
   id: z.string(),
-  /** The numbers N for which the released fragment #scene-N leads to this section. */
-  anchors: z.array(z.int()).default([]),
   figure: figureSchema.optional(),
 });
 

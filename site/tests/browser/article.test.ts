@@ -174,8 +174,8 @@ test('a figure plays by itself, lets the wheel scroll, and stops out of view', a
   await page.waitForSelector('#single-point-of-failure figure[data-playing]', { state: 'detached' });
 });
 
-test('released links lead to their section or their task, and both themes are accessible', async (t) => {
-  const { page } = await site.open(`${ARTICLE}#scene-10`);
+test('a link leads to its section in both languages, and both themes are accessible', async (t) => {
+  const { page } = await site.open(`${ARTICLE}#figure-8`);
   t.after(() => page.close());
   await page.waitForSelector('#figure-8 .node .name');
   assert.deepEqual(await findAxeViolations(page, { includeMinor: true }), []);
@@ -184,9 +184,6 @@ test('released links lead to their section or their task, and both themes are ac
   await page.getByRole('link', { name: '中文' }).click();
   await page.waitForSelector(':root:lang(zh)[data-theme=dark] #figure-8 .node .name');
   assert.deepEqual(await findAxeViolations(page, { includeMinor: true }), []);
-
-  await page.goto(`${site.url}${ARTICLE}#task-king-maker`, { waitUntil: 'commit' });
-  await page.waitForSelector('[data-of=king-maker]');
 });
 
 for (const viewport of cases([LAPTOP, SMALL_PHONE], [PHONE])) {

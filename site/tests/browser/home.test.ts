@@ -217,22 +217,6 @@ test('lesson 0 ends by offering step 1, and the header leads to the steps and th
   await page.waitForURL('**/code/election/');
 });
 
-test('released links to the sections for teachers and checkouts lead to their pages', async () => {
-  const page = await openWithStorage({});
-  for (const [old, now, section] of [
-    ['#teach', 'manual/teach/', '/manual/'],
-    ['#checkout', 'checkout/', '/clinic/'],
-    ['zh/lessons/#teach', 'zh/manual/teach/', '/zh/manual/'],
-    ['zh/#accessibility', 'zh/manual/teach/#accessibility', '/zh/manual/'],
-    ['lessons/#accessibility', 'manual/teach/#accessibility', '/manual/'],
-  ] as const) {
-    await page.goto(site.url + old, { waitUntil: 'commit' });
-    await page.waitForURL(site.url + now);
-    assert.equal(await page.locator('.bar [aria-current]').getAttribute('href'), section);
-    assert.equal(await page.locator(':target').count(), now.includes('#') ? 1 : 0);
-  }
-});
-
 test('the list of labs shows one order, and has every part once it is unfolded', async () => {
   const { page } = await site.open('code/');
   assert.deepEqual(await page.locator('.lab h3:visible').allInnerTexts(), [

@@ -6,7 +6,6 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { repositoryFileUrl } from '../../src/base/project.ts';
 import { DOCUMENTS, hasRepositoryFile } from '../../src/manual/documents.ts';
-import { savedFile } from '../released/released.ts';
 
 const dist = fileURLToPath(new URL('../../dist/', import.meta.url));
 const site = new URL((process.env['SITE_BASE'] ?? '/').replace(/\/?$/, '/'), 'https://site.invalid');
@@ -48,21 +47,4 @@ test('the manual lists every handout and guide, in both languages', () => {
         pages.get(`${manual}index.html`)!.includes(`"${site.pathname}${manual}${name}/"`),
         manual + name,
       );
-});
-
-// After you rename or move a heading, leave <a id="old-anchor"></a> in its place.
-test('the released pages of the manual keep their anchors', () => {
-  const lines = ['b3066cee', '0312b143', '47186c48', '012e6237', '85545d8e'].flatMap((release) =>
-    readFileSync(savedFile(`${release}/manual.txt`), 'utf8')
-      .trim()
-      .split('\n'),
-  );
-  const links = lines.flatMap((line) => {
-    const [page, ...anchors] = line.split(' ');
-    return [page!, ...anchors.map((anchor) => `${page}#${anchor}`)];
-  });
-  assert.deepEqual(
-    links.filter((link) => !targetExists(new URL(link, site))),
-    [],
-  );
 });

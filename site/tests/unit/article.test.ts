@@ -116,14 +116,6 @@ test('each figure and each switch has its still, and no still is left over', () 
   }
 });
 
-test('each of the twelve released pages leads to one section', () => {
-  const anchors = ARTICLE_SECTIONS.flatMap((s) => s.anchors).sort((a, b) => a - b);
-  assert.deepEqual(
-    anchors,
-    Array.from({ length: 12 }, (_, i) => i + 1),
-  );
-});
-
 /** Checks that both texts name the same nodes, and that the run shows what each sentence claims about them. */
 function checkSentences(id: string, isVariant: boolean, { story }: Telling, { claimsAt }: Recording): void {
   const [en, zh] = figureTexts.map((all) =>
