@@ -1,12 +1,13 @@
 // The format of a backup: a progress file with the learner's code and a date. `grade progress` reads both.
 import { type AllCode, isAllCode, noCode } from '../storage/allCode.ts';
 import { isObject } from '../storage/files.ts';
+import { isProgressOnly } from './progress.stored.ts';
 import { decodeProgress, encodeProgress, type ProgressData, ProgressError } from './progress.ts';
 
 export interface Backup {
   progress: ProgressData;
   code: AllCode;
-  /** The time of saving, in milliseconds since 1970. The files of versions 1 and 2 have none. */
+  /** The time of saving, in milliseconds since 1970. It is undefined if the file has no date. */
   saved?: number | undefined;
 }
 
@@ -28,7 +29,7 @@ export function decodeBackup(text: string): Backup {
   } catch {
     // decodeProgress reports whether the file is damaged, or is not from raftlab.
   }
-  if (!isObject(file) || file['version'] === 1) return { progress: decodeProgress(text), code: noCode() };
+  if (!isObject(file) || isProgressOnly(file)) return { progress: decodeProgress(text), code: noCode() };
 
   const { code, saved, ...fields } = file;
   const drafts = isAllCode(code) ? code.drafts.flatMap((files) => Object.values(files)) : [];

@@ -1,20 +1,13 @@
 // Stores the learner's progress in localStorage, and encodes it for backups (backup.ts).
-//
-// Several releases of the website may share one browser's storage, because a tab can stay open for weeks. So a release
-// may only add fields to the format, and must preserve the fields that it doesn't know. Any other change needs a
-// higher VERSION and a new KEY, because older releases stop writing when they find a higher version.
+// Before you change the format, read the rules in progress.stored.ts.
 import { readDrafts } from '../storage/draftStore.ts';
 import { isObject } from '../storage/files.ts';
-import { findPassedExams, isObsoleteId } from './sharedExamIds.ts';
+import { markConverted, READ_ONLY_KEYS, readUnconverted, upgradeProgress } from './progress.stored.ts';
 
 const KEY = 'raftlab-progress-3';
-/** The keys of version 1. They are only read, so that an open tab of an earlier release can still save its progress. */
-const OLD_KEYS = ['raftlab-progress', 'raftlab-progress-copy'];
-/** The key of the old keys' texts at their last conversion. Converting them again with later drafts could add exams. */
-const CONVERTED_KEY = 'raftlab-progress-converted';
 /** The key under which unreadable progress is saved before it is overwritten. */
 const DAMAGED_KEY = 'raftlab-progress-broken';
-/** The format's version, which backups share. Version 2 was a backup with the progress of version 1. */
+/** The format's version, which backups share. */
 const VERSION = 3;
 /** The maximum length of an imported file, in characters. */
 const MAX_FILE_LENGTH = 400_000;
@@ -100,7 +93,7 @@ const isScore = (s: unknown): boolean =>
 
 /**
  * Parses progress and skips invalid entries. `intact` is false if anything was skipped. Throws a ProgressError if the
- * text as a whole is unusable. `drafts` helps to convert an earlier version.
+ * text as a whole is unusable. `drafts` has the text of the learner's drafts, for upgradeProgress.
  */
 function parseProgress(text: string, drafts: string[]): { progress: ProgressData; intact: boolean } {
   let file: unknown;
@@ -130,20 +123,8 @@ function parseProgress(text: string, drafts: string[]): { progress: ProgressData
     quiz: validEntries(quiz, (when, s) => (when !== 'before' && when !== 'after') || isScore(s)),
     more,
   } as ProgressData;
-  if (version < 3) convertExamIds(progress, drafts);
+  upgradeProgress(progress, version, drafts);
   return { progress, intact };
-}
-
-/** Gives the exams their own IDs. The lab parts keep theirs, because the learner may have passed them too. */
-function convertExamIds({ done, answered }: ProgressData, drafts: string[]): void {
-  for (const [id, oldId] of findPassedExams(done, drafts)) {
-    done.add(id);
-    if (answered[oldId]) answered[id] = answered[oldId];
-  }
-  for (const id of [...done].filter(isObsoleteId)) {
-    done.delete(id);
-    delete answered[id];
-  }
 }
 
 /** Parses an exported file. Throws a ProgressError unless the whole file is valid. */
@@ -196,7 +177,7 @@ export class ProgressStore {
     this.load();
   }
 
-  /** Reads the stored progress, including any that a tab of an earlier release has added. */
+  /** Reads the stored progress, including any that other tabs have added. */
   load(): void {
     this.merge(emptyProgress());
   }
@@ -220,16 +201,15 @@ export class ProgressStore {
     try {
       const storage = this.getStorage();
       const stored = storage.getItem(KEY);
-      const oldTexts = OLD_KEYS.flatMap((key) => storage.getItem(key) ?? []);
-      const isConverted = stored !== null && oldTexts.join('') === (storage.getItem(CONVERTED_KEY) ?? '');
-      for (const text of isConverted ? [stored] : [...oldTexts, stored])
+      const unconverted = readUnconverted(storage, stored !== null);
+      for (const text of [...unconverted, stored])
         if (text !== null) before = mergeData(before, recover(text, storage));
       this.all = mergeData(before, update);
 
       const text = encodeProgress(this.all);
       if (text === encodeProgress(emptyProgress())) return 0;
       if (stored !== text) storage.setItem(KEY, text);
-      if (!isConverted && oldTexts.length > 0) storage.setItem(CONVERTED_KEY, oldTexts.join(''));
+      markConverted(storage, unconverted);
     } catch (e) {
       this.all = mergeData(before, update);
       this.storageError = e instanceof ProgressError ? 'newer' : 'refused';
@@ -240,7 +220,7 @@ export class ProgressStore {
 
   /** Reports whether a storage event with this key affects the progress. Null means that the storage was cleared. */
   static ownsKey(key: string | null): boolean {
-    return key === null || key === KEY || OLD_KEYS.includes(key);
+    return key === null || key === KEY || READ_ONLY_KEYS.includes(key);
   }
 }
 

@@ -3,12 +3,12 @@
 // Several tabs may have the folder open. Each save states the revision that it is based on, and fails with a
 // ConflictError if another tab saved in between. So a tab never overwrites changes that it hasn't seen.
 //
-// Tabs may also run different releases of the website, so a save preserves stored fields that it doesn't know. A
-// release that changes the format incompatibly must raise the database's version, which locks older releases out.
+// Before you change the format, read the rules in labFolder.stored.ts.
 
 import type { Files } from '../grader/api.ts';
 import { newId, read, type Transaction, transact } from './database.ts';
 import { isFiles, isObject } from './files.ts';
+import { isBackupKey } from './labFolder.stored.ts';
 import { mergeFolders } from './merge.ts';
 import { type Snapshot, withRoom } from './versions.ts';
 
@@ -73,15 +73,12 @@ export function isBackupNewer(backup: SavedFolder, saved: SavedFolder | undefine
   return (saved?.revision ?? 0) === backup.revision;
 }
 
-/**
- * Returns the backups of closed tabs, with their localStorage keys. A key without a tab ID is accepted too, because
- * early releases used one key for all tabs.
- */
+/** Returns the backups of closed tabs, with their localStorage keys. */
 function readBackups(): [key: string, backup: SavedFolder][] {
   const found: [string, SavedFolder][] = [];
   try {
     for (const key of Object.keys(localStorage)) {
-      if (key !== NAME && !key.startsWith(`${NAME}-`)) continue;
+      if (!isBackupKey(key)) continue;
       try {
         const backup: unknown = JSON.parse(localStorage.getItem(key)!);
         if (isSavedFolder(backup)) found.push([key, backup]);

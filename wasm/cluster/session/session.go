@@ -118,17 +118,6 @@ func (s *Session) replay(t sim.Time, stepsLeft *int, script *Script) error {
 		time.Duration(end).Round(time.Second), maxReplaySteps, time.Duration(at).Round(time.Second))
 }
 
-// hashFilter forwards the records that count toward a run's hash. It drops only the notes that display a server's
-// key/value store, which add no information to the other records. Early releases computed the hash without these
-// notes, and their shared links must stay valid.
-type hashFilter struct{ *sim.Recorder }
-
-func (h hashFilter) Watch(r *sim.Record) {
-	if r.Kind != sim.RecNote || r.Name != toys.NoteValue {
-		h.Recorder.Watch(r)
-	}
-}
-
 // recentWatcher forwards records to the recorder Session.recent. The cluster can't hold that recorder directly,
 // because each call of Session.Take replaces the recorder.
 type recentWatcher struct{ s *Session }
