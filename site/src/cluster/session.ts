@@ -26,11 +26,7 @@ export interface ParsedScript {
   servers: number;
   clients: number;
   seed: string;
-  /**
-   * 0 if the first server is named S0, and 1 if it is named S1. New scripts contain the line `fromZero`, and count
-   * from S0 like rf.me. The scripts in links from earlier releases lack that line. They must still count from S1,
-   * because their actions contain server names, and the run's hash depends on the names too.
-   */
+  /** 0 if the script has the line `fromZero`, which names the first server S0. Otherwise 1, for S1. */
   firstServer: number;
   /** The initial settings by name. For example, "set electionMs 150 300" maps "electionMs" to ["150", "300"]. */
   settings: Map<string, string[]>;

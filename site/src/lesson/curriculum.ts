@@ -100,8 +100,8 @@ function findLatestItem(items: CourseItem[], { done, answered }: ProgressData): 
 /**
  * Returns the target of the home page's "Continue" link: an item, or 'end' if the curriculum is finished.
  *
- * `lastLocation` is the path of the page on which the learner last worked (home/lastLocation.ts). It is '' if the
- * progress was imported or stored by an older release. The dates in the progress then identify the latest work.
+ * `lastLocation` is the path of the page on which the learner last worked (home/lastLocation.ts). It is '' if that page
+ * is unknown, as after an import of progress. The dates in the progress then identify the latest work.
  */
 export function findContinueTarget(
   [article, ...curriculum]: CourseItem[],

@@ -9,7 +9,7 @@
   interface Props {
     lang: Lang;
     history: NonNullable<Failure['keyHistory']>;
-    /** The code to quote for each row. The failures that earlier releases stored in the browser lack it. */
+    /** The code to quote for each row. A row without a quote may still name the line of its change. */
     code: Failure['historyCode'];
     /** Moves the player to a server's event at the given time, in ns. */
     onmoment?: ((time: number, server: number) => void) | undefined;

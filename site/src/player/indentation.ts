@@ -4,7 +4,7 @@ interface Line {
   file: string;
   function?: string;
   text?: string;
-  /** The width of the line's indentation in the source. Old results lack it. */
+  /** The width of the line's indentation in the source. It is omitted if it is 0. */
   indent?: number;
 }
 

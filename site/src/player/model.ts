@@ -487,7 +487,7 @@ export class Model {
   readonly graded: boolean;
   /**
    * 0 if the first server is named S0, and 1 if it is named S1. Servers normally count from S0, like `rf.me`.
-   * Playground links from earlier releases count from S1, because their scripts contain those names.
+   * A script without the line `fromZero` counts from S1.
    */
   firstServer: number;
   /**

@@ -176,7 +176,7 @@ export class Drafts {
       all[index] = parseDraft(text, this.initialFiles);
       this.seen.set(index, text);
 
-      // The other page may never have seen the old code, for example if it runs an earlier release.
+      // The other page may never have seen the code that it replaced, so keep that code as a version.
       if (!old || this.unsaved.has(index) || this.followed.has(index)) continue;
       saveReplaced(index, old, all[index]);
       this.followed.add(index);

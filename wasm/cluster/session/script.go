@@ -27,7 +27,7 @@ import (
 const scriptHead = "raftlab-cluster 1"
 
 // Engine is the version of the simulation. It must change whenever an existing script may make the nodes behave
-// differently. Don't change it for a fix that affects only runs with a wrong result, because then every older link
+// differently. Don't change it for a fix that affects only runs with a wrong result, because then every existing link
 // would open with a warning. Such a fix changes the hashes of those runs, so their links get a warning anyway.
 const Engine = "4"
 
@@ -41,9 +41,7 @@ type Script struct {
 	Load             []Load
 	Actions          []Action
 	Until            sim.Time // the time at which the run ends; 0 means after the last action
-	// FromZero numbers the servers from S0, like rf.me in a student's code. By default they start at S1, so that runs
-	// shared by earlier releases stay valid. In those runs, the names appear in the actions, and in messages that
-	// affect the run's hash.
+	// FromZero numbers the servers from S0, like rf.me in a student's code. Otherwise they start at S1.
 	FromZero bool
 }
 
