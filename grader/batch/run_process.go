@@ -29,8 +29,6 @@ import (
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/similar"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/sandbox/gocheck"
-	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // Job asks a separate process, on this machine or another, to grade one submission.
@@ -373,9 +371,8 @@ func (j *Job) lab() (*grader.Lab, error) {
 // gradeInterpreted runs one test, named as "part/test", in the interpreter. The child process calls it.
 func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Source, o build.Options, spec grader.Spec,
 	test string) (*grader.Result, error) {
-	// The self-test of the Go release needs machine code, because it exceeds the interpreter's limit on nested calls.
-	o.SelfTest = func(_ context.Context, wasm []byte) error { return gocheck.Using(o.ModuleDir)(ctx, wasm) }
-	program, err := grader.Build(host.WithInterpreter(ctx), lab, src, o)
+	o.Interpreted = true
+	program, err := grader.Build(ctx, lab, src, o)
 	if err != nil {
 		return nil, err
 	}

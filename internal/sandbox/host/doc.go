@@ -76,6 +76,6 @@
 // tests in internal/dev/acceptance/compare therefore compare the output of many programs on each engine with their
 // output in native Go. They can't cover everything, and wazero has an open report of wrong code that Go programs may
 // be able to reach. So "grade batch verify --interpreter" repeats failing runs without machine code, using
-// [WithInterpreter]. The interpreter runs the same instrumented module, so it can't reveal a bug in package instrument
-// or in Go's compiler.
+// [Options.Interpreted]. The interpreter runs the same instrumented module, so it can't reveal a bug in package
+// instrument or in Go's compiler.
 package host

@@ -55,6 +55,10 @@ type Options struct {
 	// then ignore these calls until SetProbe installs a callback. If Probed is false, a probe without a callback makes
 	// the server fail.
 	Probed bool
+
+	// Interpreted selects wazero's interpreter instead of generating machine code. Runs are the same but much slower.
+	// A program that nests more calls than the interpreter allows ends with sim.FaultEngine. The browser ignores it.
+	Interpreted bool
 }
 
 // RunFuel is the default of Options.RunFuel. The most wasteful solution that we know needs 40 million.

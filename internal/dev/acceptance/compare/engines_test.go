@@ -30,9 +30,11 @@ func engines(t *testing.T) []engine {
 	// raftlab's patched version of wazero can reuse the machine code of unchanged functions after a student's edit.
 	// All modules share one cache here, so that this reuse is tested too.
 	cache := t.TempDir()
-	compiled := func(wasm []byte, n int) ([]Outcome, error) { return Run(t.Context(), wasm, n, cache) }
+	compiled := func(wasm []byte, n int) ([]Outcome, error) {
+		return Run(t.Context(), wasm, n, host.Options{CacheDir: cache})
+	}
 	interpreted := func(wasm []byte, n int) ([]Outcome, error) {
-		return Run(host.WithInterpreter(t.Context()), wasm, n, "")
+		return Run(t.Context(), wasm, n, host.Options{Interpreted: true})
 	}
 	list := []engine{{wazeroName(), false, compiled}, {wazeroName() + " with probes", true, compiled}}
 	if *onlyCompiler {

@@ -28,9 +28,10 @@ func WithProbes(wasm []byte) ([]byte, error) {
 }
 
 // Run runs the first n programs of a compiled Submission in the sandbox. Each program runs in a new server, with the
-// same limits as a student's code. Machine code is cached in cacheDir. An empty cacheDir disables the cache.
-func Run(ctx context.Context, wasm []byte, n int, cacheDir string) ([]Outcome, error) {
-	m, err := host.Compile(ctx, wasm, host.Options{CacheDir: cacheDir, Probed: true})
+// same limits as a student's code. The options select the engine and its cache.
+func Run(ctx context.Context, wasm []byte, n int, o host.Options) ([]Outcome, error) {
+	o.Probed = true
+	m, err := host.Compile(ctx, wasm, o)
 	if err != nil {
 		return nil, err
 	}

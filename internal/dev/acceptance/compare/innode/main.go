@@ -15,6 +15,7 @@ import (
 	"strconv"
 
 	"github.com/raftlab/raftlab/internal/dev/acceptance/compare"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 func main() {
@@ -30,7 +31,7 @@ func main() {
 		log.Fatal(err)
 	}
 
-	outcomes, err := compare.Run(context.Background(), wasm, n, "")
+	outcomes, err := compare.Run(context.Background(), wasm, n, host.Options{})
 	if err != nil {
 		log.Fatal(err)
 	}
