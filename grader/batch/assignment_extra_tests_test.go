@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/explain"
@@ -137,7 +138,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := course.assignmentFor(lab).score(lab, Entry{}, &Record{Verdict: Graded, Result: resultFailing(lab, "agreement/half", "election/duels")})
+	g := course.assignmentFor(lab).score(lab, Entry{}, &Record{Verdict: verdict.Graded, Result: resultFailing(lab, "agreement/half", "election/duels")})
 	tally := regexp.MustCompile(`Your course's tests: 28 of 28\. Extra tests: \d+ of \d+\.`)
 
 	for _, secret := range []bool{true, false} {

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/internal/class/confine"
+	"github.com/raftlab/raftlab/internal/class/intake"
 )
 
 var benchCommands = flag.String("commands", "", "compare these grade commands on a large folder: OLD,NEW")
@@ -29,7 +30,7 @@ func TestBenchFolder(t *testing.T) {
 
 	commands := strings.Split(*benchCommands, ",")
 	dir := t.TempDir()
-	run := func(command, out string, args ...string) ResourceUsage {
+	run := func(command, out string, args ...string) confine.ResourceUsage {
 		cmd := exec.CommandContext(t.Context(), command,
 			append([]string{"batch", "--course", "grade.toml", "--player=false", "--out", out}, args...)...)
 		cmd.Dir = dir
@@ -82,7 +83,7 @@ func largeClass(t *testing.T, dir string) {
 			continue
 		}
 		code := zipped(t, member{"raft/raft.go", fmt.Sprint("package raft // ", i), 0})
-		files, err := Unpack("zip", code)
+		files, err := intake.Unpack("zip", code)
 		if err != nil {
 			t.Fatal(err)
 		}

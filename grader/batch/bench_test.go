@@ -19,7 +19,9 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/class/confine"
 	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // writeVariants writes n distinct submissions. Half of them are variants of the correct server, and half contain a
@@ -163,7 +165,7 @@ func TestBenchBatch(t *testing.T) {
 func reportCosts(t *testing.T, s *Store) {
 	var cpu []float64
 	var memory []int64
-	verdicts := make(map[Verdict]int)
+	verdicts := make(map[verdict.Verdict]int)
 	for key := range readRecords(t, s.dir) {
 		key = key[:len(key)-len(".json")]
 		r := s.Record(key)
@@ -175,7 +177,7 @@ func reportCosts(t *testing.T, s *Store) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var c ResourceUsage
+		var c confine.ResourceUsage
 		if err := json.Unmarshal(b, &c); err != nil {
 			t.Fatal(err)
 		}

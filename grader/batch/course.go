@@ -29,6 +29,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 	"github.com/raftlab/raftlab/internal/class/coursefile"
+	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/labs"
@@ -100,7 +101,7 @@ type Course struct {
 	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
 	ofSemester  bool                 // the file belongs to a course folder
 	stored      *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
-	givenFiles  *Files               // the results folder's copy of the code that students started from, or nil
+	givenFiles  *intake.Files        // the results folder's copy of the code that students started from, or nil
 }
 
 // bestAttempt is the value of Course.Attempts that lets the best attempt count instead of the last.

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // The instructors' guide has an example course file under "Exceptions and appeals". It drops the test figure8, gives
@@ -47,7 +48,7 @@ func TestExceptionsInGuide(t *testing.T) {
 	}
 	grade := func(id string) *Grade {
 		late := time.Date(2026, 10, 3, 0, 0, 0, 0, time.UTC)
-		return gradeOf(c, lab, Entry{Student: Student{ID: id, Submitted: late}}, &Record{Verdict: Graded, Result: res})
+		return gradeOf(c, lab, Entry{Student: Student{ID: id, Submitted: late}}, &Record{Verdict: verdict.Graded, Result: res})
 	}
 
 	ada := grade("ada")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/confine"
 )
 
 // LimitRules limit the resources for grading one submission. A zero field means the default.
@@ -19,7 +20,7 @@ type LimitRules struct {
 }
 
 // limits returns the course's limits, or the defaults.
-func (c *Course) limits() (Limits, error) {
+func (c *Course) limits() (confine.Limits, error) {
 	l := DefaultLimits()
 	if c.Limits.Work > 0 {
 		l.Work = int64(c.Limits.Work * 1e6)
@@ -56,6 +57,6 @@ func parseBytes(s string) (int64, error) {
 }
 
 // DefaultLimits returns generous limits, which no legitimate submission is known to reach.
-func DefaultLimits() Limits {
-	return Limits{Work: grader.DefaultFuel, CPU: 300, Time: 1800, Memory: 2 << 30}
+func DefaultLimits() confine.Limits {
+	return confine.Limits{Work: grader.DefaultFuel, CPU: 300, Time: 1800, Memory: 2 << 30}
 }

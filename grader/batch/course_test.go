@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // Each case is a course file and the beginning of the expected error, or "" if the file is valid.
@@ -112,7 +113,7 @@ func TestRoster(t *testing.T) {
 		{"student,path,submitted\nann,a,yesterday\n", "line 2: expected a time"},
 		{"student,path,commit,folder\nann,a,HEAD,../x\n", "line 2: expected a folder inside"},
 	} {
-		_, err := ReadRoster(strings.NewReader(c.text), ".")
+		_, err := parseRoster(strings.NewReader(c.text), ".")
 		switch {
 		case c.want == "" && err != nil:
 			t.Errorf("%q: %v", c.text, err)
@@ -192,7 +193,7 @@ func TestPointsAndLateness(t *testing.T) {
 		}
 		res.Parts = append(res.Parts, pr)
 	}
-	r := &Record{Verdict: Graded, Result: res}
+	r := &Record{Verdict: verdict.Graded, Result: res}
 
 	for _, k := range []struct {
 		late time.Duration

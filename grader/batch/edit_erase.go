@@ -24,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -295,7 +296,7 @@ func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 
 // ownSubmissions maps the hash of each submission to whether it belongs only to the student.
 func (e *eraser) ownSubmissions() map[string]bool {
-	own := map[string]bool{rejectionHash(e.student.ID, Nothing): true}
+	own := map[string]bool{rejectionHash(e.student.ID, verdict.Nothing): true}
 	for _, a := range e.log.Attempts() {
 		if before, known := own[a.Submission]; before || !known {
 			own[a.Submission] = e.owns(*a)

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -292,7 +293,7 @@ func (s *Store) copyResult(from *Store, key string) (bool, error) {
 	if !replace && !bytes.Equal(ours.JSON(), theirs.JSON()) {
 		// All unreadable uploads of a student store their result under the same key. So the two results may be about
 		// different uploads, and give different reasons for the rejection.
-		mayDiffer := ours.Verdict == Unreadable || ours.Verdict == TooBig
+		mayDiffer := ours.Verdict == verdict.Unreadable || ours.Verdict == verdict.TooBig
 		if theirs.certainty() == onEveryMachine && !mayDiffer {
 			return false, i18n.Errorf(
 				"the records of %s in %s and %s contradict each other. Run grade batch verify on both",

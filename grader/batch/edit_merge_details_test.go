@@ -3,14 +3,16 @@ package batch
 import (
 	"os"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A trace and a cost describe one grading. They are replaced together with its record, and never added to another.
 func TestDetailsFollowTheirRecord(t *testing.T) {
 	good, bad := newMachineCase(t), newMachineCase(t)
 	bad.o.Class = good.o.Class
-	good.run(KeepResults, good.passes, Graded, "")
-	bad.run(KeepResults, reachesLimit, SlowBuild, "ada")
+	good.run(KeepResults, good.passes, verdict.Graded, "")
+	bad.run(KeepResults, reachesLimit, verdict.SlowBuild, "ada")
 	m, err := bad.o.Store.Manifest()
 	if err != nil {
 		t.Fatal(err)
@@ -37,6 +39,6 @@ func TestDetailsFollowTheirRecord(t *testing.T) {
 		check(store, "good")
 	}
 
-	bad.run(AcceptRegrade, good.passes, Graded, "")
+	bad.run(AcceptRegrade, good.passes, verdict.Graded, "")
 	check(bad.o.Store, "")
 }

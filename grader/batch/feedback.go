@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // feedbackHints is the number of hints that students see, unless the course file sets it.
@@ -77,7 +78,7 @@ func (g *Grade) feedbackText(v view) []byte {
 	g = g.onlyDueParts()
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s\n", g.displayName())
-	if g.Verdict != Ungraded {
+	if g.Verdict != verdict.Ungraded {
 		b.WriteString(i18n.Sprintf("%s of %s points", "%s 分（满分 %s）", twoDecimals(g.Final), twoDecimals(g.Max)).In(v.lang))
 		if g.deductedDays > 0 {
 			b.WriteString("  (" + export.LateDeduction(g.Points, g.deductedDays).In(v.lang) + ")")
@@ -109,7 +110,7 @@ func (g *Grade) explainResult(v view) []byte {
 	// The top of the feedback already explains the caps.
 	shown.PointNotes = slices.DeleteFunc(shown.PointNotes, func(note i18n.Text) bool { return slices.Contains(g.Steps, note) })
 	// After a penalty or an exception, the sum of the tests would contradict the grade at the top.
-	o.HideTotal = g.Verdict != Ungraded && (shown.Points != g.Final || shown.Max != g.Max)
+	o.HideTotal = g.Verdict != verdict.Ungraded && (shown.Points != g.Final || shown.Max != g.Max)
 	useNamesOfYear(shown, g.lab, g.record.Spec.Year)
 	if e := g.unlistedBuildError(shown); e != nil {
 		report.New(&b, o).Error(e)
@@ -134,7 +135,7 @@ func (g *Grade) explainHiddenTests(shown *grader.Result, n int) i18n.Text {
 	if n == 1 {
 		count = i18n.New("1 test is hidden until submissions close.", "有 1 项测试在停止接受提交之后才显示。")
 	}
-	if g.Verdict == Ungraded {
+	if g.Verdict == verdict.Ungraded {
 		return count // the feedback has no score
 	}
 
@@ -177,18 +178,18 @@ func (g *Grade) explainNoResult(v view) []byte {
 	}
 
 	var b bytes.Buffer
-	machineFailed := g.record.Verdict == Ungraded && !g.record.Unrecognized
+	machineFailed := g.record.Verdict == verdict.Ungraded && !g.record.Unrecognized
 	if len(g.record.Problems) > 0 && !machineFailed {
 		kind := submission.Compile
 		problems := g.record.Problems
 		switch {
-		case g.Verdict == Refused:
+		case g.Verdict == verdict.Refused:
 			kind = submission.Refused
-		case g.Verdict == SlowBuild:
+		case g.Verdict == verdict.SlowBuild:
 			kind = submission.TooSlow
 		case g.record.Unsupported:
 			kind = submission.Unsupported
-		case g.Verdict == Nothing, g.record.Unrecognized:
+		case g.Verdict == verdict.Nothing, g.record.Unrecognized:
 			kind = submission.Usage
 			problems = slices.Clone(problems)
 			// The stored advice is written for someone who runs the command "grade". Replace it with advice on how to

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // Students see hidden tests only once work earns no points any more.
@@ -67,7 +68,7 @@ func TestFeedbackShowsTheNameAsWritten(t *testing.T) {
 		"Eve\x1b[2J\n\u202eevil":  "Eve [2J  evil",
 		"":                        "bob",
 	} {
-		g := &Grade{Entry: Entry{Student: Student{ID: "bob", Name: name}}, Verdict: Nothing, record: &Record{}, course: &Course{}}
+		g := &Grade{Entry: Entry{Student: Student{ID: "bob", Name: name}}, Verdict: verdict.Nothing, record: &Record{}, course: &Course{}}
 		if got, _, _ := strings.Cut(string(g.feedbackText(view{lang: "en"})), "\n"); got != want {
 			t.Errorf("the feedback for %q begins with %q, expected %q", name, got, want)
 		}
@@ -82,7 +83,7 @@ func TestFeedbackOnLateSubmissions(t *testing.T) {
 	}
 	due := time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
 	test := lab.Parts[0].Tests[0]
-	r := &Record{Verdict: Graded, Result: &grader.Result{Parts: []grader.PartResult{{Name: test.Part.Name, Tests: []grader.TestResult{
+	r := &Record{Verdict: verdict.Graded, Result: &grader.Result{Parts: []grader.PartResult{{Name: test.Part.Name, Tests: []grader.TestResult{
 		{Part: test.Part.Name, Name: test.Name, Status: grader.Passed, Points: test.Points, Max: test.Points}}}}}}
 
 	replaced := 3.0

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // findStudent is like r.Find, but returns an error for an unknown name.
@@ -165,7 +166,7 @@ func (f *folder) finalRecord(submission string) *Record {
 	for _, key := range f.recordKeys[submission] {
 		switch r := f.store.Record(key); {
 		case r.certainty() == noVerdict:
-		case r.Verdict == Graded, r.certainty() == onEveryMachine, fallback == nil && !r.MachineDependent:
+		case r.Verdict == verdict.Graded, r.certainty() == onEveryMachine, fallback == nil && !r.MachineDependent:
 			return r
 		case fallback == nil:
 			fallback = r
@@ -177,7 +178,7 @@ func (f *folder) finalRecord(submission string) *Record {
 // entry returns two things for a student's attempt: its Entry for the file batch.json, and its stored result. The
 // result is nil if the attempt is not graded yet. Pass a nil attempt for a student who submitted nothing.
 func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
-	e := Entry{Student: studentOf(s, a), Submission: rejectionHash(s.ID, Nothing)}
+	e := Entry{Student: studentOf(s, a), Submission: rejectionHash(s.ID, verdict.Nothing)}
 	if a != nil {
 		e.Submission = a.Submission
 	}
@@ -247,7 +248,7 @@ func (f *folder) hasCode(submission string) bool {
 	if !has {
 		has = err != nil
 		if r := f.finalRecord(submission); r != nil {
-			has = r.Verdict != Nothing
+			has = r.Verdict != verdict.Nothing
 		}
 	}
 

@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/class/spreadsheet"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // GradeBook contains the grades of all students in a results folder. Report stores it as grades.json.
@@ -205,7 +206,7 @@ func (b *GradeBook) CSV() []byte {
 		}
 		// A failed grading is not the student's fault, so leave the cells empty instead of writing 0.
 		cell := func(points float64) string {
-			if g.Verdict == Ungraded {
+			if g.Verdict == verdict.Ungraded {
 				return ""
 			}
 			return formatNumber(points)

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // Change describes how a command changed a student's final points.
@@ -40,15 +41,15 @@ type pastBook struct {
 
 // A pastGrade is a student's Grade in a pastBook.
 type pastGrade struct {
-	ID         string      `json:"id"`
-	Key        string      `json:"key"`
-	Submission string      `json:"submission"`
-	Verdict    Verdict     `json:"verdict"`
-	Submitted  time.Time   `json:"submitted,omitzero"`
-	Points     float64     `json:"points"`
-	Max        float64     `json:"max,omitempty"` // 0 if it is unknown
-	Final      float64     `json:"final"`
-	Steps      []i18n.Text `json:"steps,omitempty"`
+	ID         string          `json:"id"`
+	Key        string          `json:"key"`
+	Submission string          `json:"submission"`
+	Verdict    verdict.Verdict `json:"verdict"`
+	Submitted  time.Time       `json:"submitted,omitzero"`
+	Points     float64         `json:"points"`
+	Max        float64         `json:"max,omitempty"` // 0 if it is unknown
+	Final      float64         `json:"final"`
+	Steps      []i18n.Text     `json:"steps,omitempty"`
 }
 
 // readPastBook reads grades.json or grades.previous.json. It returns nil if the file is missing or can't be parsed.
@@ -108,7 +109,7 @@ func (b *GradeBook) asPastBook() *pastBook {
 func (p *pastBook) gradesByID() map[string]*pastGrade {
 	all := make(map[string]*pastGrade)
 	for i := 0; p != nil && i < len(p.Students); i++ {
-		if g := &p.Students[i]; g.Verdict != Ungraded {
+		if g := &p.Students[i]; g.Verdict != verdict.Ungraded {
 			all[g.ID] = g
 		}
 	}
@@ -127,7 +128,7 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 	waiting := slices.Clone(b.Missing)
 	for _, g := range b.Students {
 		switch was := before[g.ID]; {
-		case g.Verdict == Ungraded:
+		case g.Verdict == verdict.Ungraded:
 			waiting = append(waiting, g.ID)
 			continue
 		case was == nil:
@@ -166,7 +167,8 @@ func (g *Grade) changeReason(was *pastGrade) i18n.Text {
 		why = append(why, g.Reason)
 	case g.Submission != was.Submission:
 		why = append(why, i18n.Sprintf("submission %s", "提交 %s", describeOrigin(g.student, g.attempt)))
-	case g.Key != was.Key && was.Key != "" && g.attempt != nil, g.Verdict == Graded && was.Verdict != Graded:
+	case g.Key != was.Key && was.Key != "" && g.attempt != nil,
+		g.Verdict == verdict.Graded && was.Verdict != verdict.Graded:
 		why = append(why, i18n.New("graded again", "重新评分"))
 	case !g.Submitted.Equal(was.Submitted):
 		why = append(why, i18n.New("new submission time", "提交时间有变"))

@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // MIT's lab of 2020 lacks the part "compaction", which is worth 20 points. It doesn't count in a class of that year. A
@@ -29,7 +30,7 @@ func TestPartsThatAYearLacks(t *testing.T) {
 		a := newAssignment(new(Course), lab, classYear{ofTests: year})
 		b := &GradeBook{folder: &folder{assignment: a, spec: &c.spec, course: a.course}}
 		labOf := b.countedLabFinder(nil)
-		for _, r := range []*Record{{Verdict: Graded, Result: res, Spec: c.spec}, {Verdict: NoBuild, Spec: c.spec}} {
+		for _, r := range []*Record{{Verdict: verdict.Graded, Result: res, Spec: c.spec}, {Verdict: verdict.NoBuild, Spec: c.spec}} {
 			g := a.score(labOf(r), Entry{}, r)
 			g.student = new(roster.Student)
 			b.Students = append(b.Students, g)

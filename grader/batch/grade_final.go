@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/policy"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A deadlineGroup is a set of lab parts that a student must submit by the same deadline. All of them are graded from
@@ -66,7 +67,7 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	// instructor set the points by hand.
 	attempts = slices.DeleteFunc(attempts, func(a *Grade) bool { return a.record.Unrecognized && a != last })
 	if r := f.exceptions[s]; last.record.Unrecognized && r != nil && r.Points != nil {
-		last.Verdict = Nothing
+		last.Verdict = verdict.Nothing
 	}
 	// A submission that takes down every machine, or breaks a test's script, may never get a verdict. Points that are set
 	// by hand don't need one.
@@ -74,9 +75,9 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 		switch r := f.exceptions[s]; {
 		case r == nil || r.Points == nil:
 		case a.isIncomplete():
-			a.Verdict = Graded
-		case a.Verdict == Ungraded && a.record.MachineDependent:
-			a.Verdict = Crashed
+			a.Verdict = verdict.Graded
+		case a.Verdict == verdict.Ungraded && a.record.MachineDependent:
+			a.Verdict = verdict.Crashed
 		}
 	}
 
@@ -90,7 +91,7 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 		}
 		a.student = s
 		// An ungraded attempt could turn out to be the one that counts, so the student has no grade yet.
-		if a.Verdict == Ungraded {
+		if a.Verdict == verdict.Ungraded {
 			return a
 		}
 	}
@@ -117,7 +118,7 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	}
 	// With several deadlines, the last attempt may count only for the parts that build. Then g lacks its error.
 	isErrorReplaced := last.buildError() != nil && (last.Key != g.Key || g.buildError() == nil)
-	if (last.Verdict != Graded && last.Key != g.Key) || isErrorReplaced {
+	if (last.Verdict != verdict.Graded && last.Key != g.Key) || isErrorReplaced {
 		g.rejectedAttempt = last
 	}
 
@@ -196,7 +197,7 @@ func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy
 	for k, a := range attempts {
 		counts := len(choices) == 0 || slices.ContainsFunc(choices, func(c policy.Choice) bool { return c.Attempt == k })
 		// An attempt without test results, such as one that doesn't compile, must not hide the results of another.
-		if counts && (a.Verdict == Graded || g.Verdict != Graded) {
+		if counts && (a.Verdict == verdict.Graded || g.Verdict != verdict.Graded) {
 			g = *a
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // freeDays returns the number of free late days with which a student starts this lab.
@@ -99,7 +100,7 @@ func (b *GradeBook) lateDaysRows() [][]string {
 	left := make(map[*roster.Student]string)
 	total := make(map[*roster.Student]string)
 	for _, g := range b.Students {
-		if g.Verdict == Ungraded {
+		if g.Verdict == verdict.Ungraded {
 			continue
 		}
 		start := b.folder.course.startingBalance(g.student)

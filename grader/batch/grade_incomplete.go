@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 var incompleteRemedy = i18n.New(
@@ -28,7 +29,7 @@ func (g *Grade) withholdIfIncomplete() {
 		return
 	}
 
-	g.Verdict = Ungraded
+	g.Verdict = verdict.Ungraded
 	g.Reason = open[0].result.Failure.Message
 	for _, t := range open[1:] {
 		g.Reason = g.Reason.Add(i18n.Sprintf("; also %s/%s", "；还有 %s/%s", t.Part, t.Name))
@@ -37,5 +38,5 @@ func (g *Grade) withholdIfIncomplete() {
 
 // isIncomplete reports whether g is Ungraded although its tests ran.
 func (g *Grade) isIncomplete() bool {
-	return g.Verdict == Ungraded && g.record != nil && g.record.Result != nil
+	return g.Verdict == verdict.Ungraded && g.record != nil && g.record.Result != nil
 }

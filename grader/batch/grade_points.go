@@ -9,14 +9,15 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // Grade is a student's test results after applying the course's points and late policy. It is computed from stored
 // results, so no test has to run again when the points or the policy change.
 type Grade struct {
 	Entry
-	Verdict Verdict   `json:"verdict"`
-	Reason  i18n.Text `json:"reason,omitzero"`
+	Verdict verdict.Verdict `json:"verdict"`
+	Reason  i18n.Text       `json:"reason,omitzero"`
 	// Points is the sum over all tests, out of Max. Final is the grade after caps, late penalty and exceptions.
 	Points   float64     `json:"points"`
 	Max      float64     `json:"max"`

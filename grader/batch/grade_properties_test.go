@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A pointsCase is a random course, with a random outcome for each test.
@@ -267,7 +268,7 @@ func TestAllReportsHaveTheSamePointsAndNotes(t *testing.T) {
 		if len(want.Parts) == 0 {
 			return
 		}
-		g := gradeOf(&c.course, c.program.Lab(), Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: res.Rules}})
+		g := gradeOf(&c.course, c.program.Lab(), Entry{}, &Record{Verdict: verdict.Graded, Result: res, Spec: Spec{Rules: res.Rules}})
 		v := view{lang: "en"}
 
 		var terminal, markdown, gradescope bytes.Buffer

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
@@ -82,7 +83,7 @@ func TestAClassWithMixedRulesGetsAWarning(t *testing.T) {
 	student := func(specRules, resultRules int) *Grade {
 		res := mustGrade(t, p, grader.Spec{})
 		res.Rules = resultRules
-		return gradeOf(new(Course), p.Lab(), Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: specRules}})
+		return gradeOf(new(Course), p.Lab(), Entry{}, &Record{Verdict: verdict.Graded, Result: res, Spec: Spec{Rules: specRules}})
 	}
 	stored, late, regraded := student(0, 0), student(0, score.Rules), student(score.Rules, score.Rules)
 

@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // withUnbuilt returns a copy of res in which the test with the given name needs a package that doesn't build.
@@ -46,8 +47,8 @@ func TestFeedbackMentionsALastAttemptThatBuildsInPart(t *testing.T) {
 	f := folderOf(c, Entry{Student: Student{ID: "ada"}})
 	f.assignment = c.assignmentFor(p.Lab())
 	g := f.finalGrade(f.Students[0], []*Grade{
-		f.assignment.score(p.Lab(), first, &Record{Verdict: Graded, Result: res}),
-		f.assignment.score(p.Lab(), last, &Record{Verdict: Graded, Result: withUnbuilt(res, "b")}),
+		f.assignment.score(p.Lab(), first, &Record{Verdict: verdict.Graded, Result: res}),
+		f.assignment.score(p.Lab(), last, &Record{Verdict: verdict.Graded, Result: withUnbuilt(res, "b")}),
 	})
 
 	text := string(g.feedbackText(view{lang: "en"}))

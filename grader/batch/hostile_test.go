@@ -21,6 +21,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/class/confine"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/dev/acceptance/verdicts"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
@@ -28,7 +30,7 @@ import (
 // An attack is a hostile submission with its expected outcome.
 type attack struct {
 	name, title string
-	verdicts    []Verdict
+	verdicts    []verdict.Verdict
 	points      string         // the expected points if it is graded: "all" or "none"
 	wantMessage *regexp.Regexp // must match the reason for the rejection, or the first failure
 	write       func(t *testing.T, submissions string)
@@ -64,7 +66,7 @@ func readAttack(t *testing.T, file string) attack {
 			a.title = value
 		case "verdict":
 			for v := range strings.SplitSeq(value, "|") {
-				a.verdicts = append(a.verdicts, Verdict(v))
+				a.verdicts = append(a.verdicts, verdict.Verdict(v))
 			}
 		case "points":
 			a.points = value
@@ -80,11 +82,11 @@ func readAttack(t *testing.T, file string) attack {
 		}
 	}
 
-	if a.title == "" || len(a.verdicts) == 0 || slices.Contains(a.verdicts, Graded) != (a.points != "") {
+	if a.title == "" || len(a.verdicts) == 0 || slices.Contains(a.verdicts, verdict.Graded) != (a.points != "") {
 		t.Fatalf("%s: expected an attack, a verdict, and points just if it may be graded", file)
 	}
-	if len(a.verdicts) > 1 && !slices.Contains(a.verdicts, SlowBuild) {
-		t.Fatalf("%s: expected one verdict, because only %q depends on the machine", file, SlowBuild)
+	if len(a.verdicts) > 1 && !slices.Contains(a.verdicts, verdict.SlowBuild) {
+		t.Fatalf("%s: expected one verdict, because only %q depends on the machine", file, verdict.SlowBuild)
 	}
 
 	a.write = func(t *testing.T, submissions string) {
@@ -236,7 +238,7 @@ func TestHostile(t *testing.T) {
 			}
 		}
 		attacks = slices.DeleteFunc(attacks, func(a attack) bool {
-			return !slices.Contains(a.verdicts, Refused) && !slices.Contains(usualAttacks, a.name)
+			return !slices.Contains(a.verdicts, verdict.Refused) && !slices.Contains(usualAttacks, a.name)
 		})
 	}
 	match := regexp.MustCompile(*attacksFlag)
@@ -311,7 +313,7 @@ func TestHostile(t *testing.T) {
 	var table strings.Builder
 	w := tabwriter.NewWriter(&table, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(w, "attack\tverdict\tCPU s\tMiB\t\n")
-	var total ResourceUsage
+	var total confine.ResourceUsage
 	for _, a := range attacks {
 		e, ok := entries[a.name]
 		r := store.Record(e.Key)
@@ -319,19 +321,19 @@ func TestHostile(t *testing.T) {
 			t.Errorf("%s: no record", a.name)
 			continue
 		}
-		var cost ResourceUsage
+		var cost confine.ResourceUsage
 		if b, err := os.ReadFile(store.path("costs", e.Key, ".json")); err == nil {
 			if err := json.Unmarshal(b, &cost); err != nil {
 				t.Fatal(err)
 			}
 		}
 
-		verdict, said := a.checkRecord(t, r)
+		outcome, said := a.checkRecord(t, r)
 		if err := judge(a.row(r), a.wantResult()); err != nil {
 			t.Errorf("%s: %v", a.name, err)
 		}
 
-		fmt.Fprintf(w, "%s: %s\t%s\t%.1f\t%d\t\n", a.name, a.title, verdict, cost.CPU, cost.Memory>>20)
+		fmt.Fprintf(w, "%s: %s\t%s\t%.1f\t%d\t\n", a.name, a.title, outcome, cost.CPU, cost.Memory>>20)
 		total.CPU += cost.CPU
 		total.Wall += cost.Wall
 		total.Memory = max(total.Memory, cost.Memory)
@@ -361,7 +363,7 @@ func sizeOf(t *testing.T, name string) int64 {
 // wantResult returns the result that the attack must have in verdicts.txt.
 func (a *attack) wantResult() verdicts.Result {
 	switch {
-	case !slices.Contains(a.verdicts, Graded):
+	case !slices.Contains(a.verdicts, verdict.Graded):
 		return verdicts.Rejected
 	case a.points == "all":
 		return verdicts.Passes
@@ -390,9 +392,9 @@ func (a *attack) row(r *Record) verdicts.Row {
 
 // checkRecord checks a grading result against the attack's expected outcome. It returns a one-line summary and the
 // grader's full explanation.
-func (a *attack) checkRecord(t *testing.T, r *Record) (verdict, said string) {
+func (a *attack) checkRecord(t *testing.T, r *Record) (outcome, said string) {
 	t.Helper()
-	verdict = string(r.Verdict)
+	outcome = string(r.Verdict)
 	said = r.Reason.En
 	for _, p := range r.Problems {
 		said += "\n" + p.Pos() + " " + p.Reason.En
@@ -407,11 +409,11 @@ func (a *attack) checkRecord(t *testing.T, r *Record) (verdict, said string) {
 		if points != a.points {
 			t.Errorf("%s: %g of %g points, expected %v", a.name, res.Points, res.Max, a.points)
 		}
-		verdict += ", all points"
+		outcome += ", all points"
 		if points != "all" {
 			failed := firstFailed(res)
 			f := failed.Failure
-			verdict = fmt.Sprintf("%s, %s points: %s", r.Verdict, points, f.Property)
+			outcome = fmt.Sprintf("%s, %s points: %s", r.Verdict, points, f.Property)
 			said = strings.Join([]string{string(f.Kind), f.Property, f.Message.En, f.Found.En, f.Stack}, "\n")
 			for _, run := range failed.Runs {
 				for _, line := range run.BusyLoops {
@@ -423,19 +425,19 @@ func (a *attack) checkRecord(t *testing.T, r *Record) (verdict, said string) {
 			}
 		}
 	} else {
-		verdict += ": " + firstLine(r.Reason.En)
+		outcome += ": " + firstLine(r.Reason.En)
 	}
 
 	if !slices.Contains(a.verdicts, r.Verdict) {
 		t.Errorf("%s: %s, expected %v: %.1000s", a.name, r.Verdict, a.verdicts, said)
 	}
-	if a.wantMessage != nil && !(r.Verdict == Graded && verdict == "graded, all points") && !a.wantMessage.MatchString(said) {
+	if a.wantMessage != nil && !(r.Verdict == verdict.Graded && outcome == "graded, all points") && !a.wantMessage.MatchString(said) {
 		t.Errorf("%s: expected %q in %.1000q", a.name, a.wantMessage, said)
 	}
 	if len(said) > 64<<10 {
 		t.Errorf("%s: %d bytes of explanation", a.name, len(said))
 	}
-	return verdict, said
+	return outcome, said
 }
 
 func firstLine(s string) string {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -98,12 +99,12 @@ func TestHashIsOfTheFilesAlone(t *testing.T) {
 			t.Skip("no symbolic links here: ", err)
 		}
 	}
-	want, err := ReadSubmission(dir)
+	want, err := intake.ReadSubmission(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	check := func(how string, f *Files, err error) {
+	check := func(how string, f *intake.Files, err error) {
 		t.Helper()
 		if err != nil {
 			t.Errorf("%s: %v", how, err)
@@ -111,11 +112,11 @@ func TestHashIsOfTheFilesAlone(t *testing.T) {
 			t.Errorf("%s: hash %s, the folder's is %s", how, f.Hash(), want.Hash())
 		}
 	}
-	f, err := Unpack("zip", zipped(t, members...))
+	f, err := intake.Unpack("zip", zipped(t, members...))
 	check("zip", f, err)
-	f, err = Unpack("tar.gz", tarred(t, members...))
+	f, err = intake.Unpack("tar.gz", tarred(t, members...))
 	check("tar.gz", f, err)
-	f, err = Unpack("zip", want.Zip())
+	f, err = intake.Unpack("zip", want.Zip())
 	check("packed again", f, err)
 	if !bytes.Equal(f.Zip(), want.Zip()) {
 		t.Error("packed twice, the bytes differ")
@@ -131,12 +132,12 @@ func TestHashIsOfTheFilesAlone(t *testing.T) {
 	git("add", ".")
 	git("commit", "-qm", "handed in")
 	os.WriteFile(filepath.Join(dir, "raft", "raft.go"), []byte("package later\n"), 0o666)
-	f, err = ReadCommit(context.Background(), dir, "HEAD", "")
+	f, err = intake.ReadCommit(context.Background(), dir, "HEAD", "")
 	check("commit", f, err)
-	if _, err = ReadCommit(context.Background(), dir, "nowhere", ""); err == nil {
+	if _, err = intake.ReadCommit(context.Background(), dir, "nowhere", ""); err == nil {
 		t.Error("a commit that is not there was taken")
 	}
-	if _, err = ReadCommit(context.Background(), dir, "--output=/tmp/x", ""); err == nil {
+	if _, err = intake.ReadCommit(context.Background(), dir, "--output=/tmp/x", ""); err == nil {
 		t.Error("an option instead of a commit was taken")
 	}
 }
@@ -180,14 +181,14 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 			git("config", key, run)
 		}
 
-		f, err := ReadCommit(t.Context(), dir, "HEAD", "")
+		f, err := intake.ReadCommit(t.Context(), dir, "HEAD", "")
 		if err != nil {
 			t.Fatal(err)
 		}
 		if b, err := fs.ReadFile(f.FS(), "raft/raft.go"); err != nil || string(b) != "package raft\n" {
 			t.Errorf("%q, %v", b, err)
 		}
-		f, err = ReadCommit(t.Context(), dir, "HEAD", "raft")
+		f, err = intake.ReadCommit(t.Context(), dir, "HEAD", "raft")
 		if err != nil || !slices.Equal(intake.Names(f), []string{"raft.go"}) {
 			t.Errorf("the folder raft: %v %v", f, err)
 		}
@@ -203,8 +204,8 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 		} {
 			git("config", key, value)
 		}
-		var rejection *Rejection
-		if _, err := ReadCommit(t.Context(), dir, "HEAD", ""); !errors.As(err, &rejection) || !strings.Contains(rejection.Reason.En, "is not in its git repository") {
+		var rejection *verdict.Rejection
+		if _, err := intake.ReadCommit(t.Context(), dir, "HEAD", ""); !errors.As(err, &rejection) || !strings.Contains(rejection.Reason.En, "is not in its git repository") {
 			t.Errorf("a file that is missing: %v", err)
 		}
 		if _, err := os.Stat(owned); err == nil {
@@ -233,8 +234,8 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 			dir, _ := fresh(t)
 			victim, _ := fresh(t)
 			lead(t, dir, victim)
-			var rejection *Rejection
-			if _, err := ReadCommit(t.Context(), dir, "HEAD", ""); !errors.As(err, &rejection) || !strings.Contains(rejection.Reason.En, "depends on another one: "+name) {
+			var rejection *verdict.Rejection
+			if _, err := intake.ReadCommit(t.Context(), dir, "HEAD", ""); !errors.As(err, &rejection) || !strings.Contains(rejection.Reason.En, "depends on another one: "+name) {
 				t.Errorf("%v", err)
 			}
 		})
@@ -242,7 +243,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 
 	// A folder without .git must not be read from an enclosing repository.
 	dir, _ := fresh(t)
-	if _, err := ReadCommit(t.Context(), filepath.Join(dir, "raft"), "HEAD", ""); err == nil || !strings.Contains(err.Error(), "expected a git repository") {
+	if _, err := intake.ReadCommit(t.Context(), filepath.Join(dir, "raft"), "HEAD", ""); err == nil || !strings.Contains(err.Error(), "expected a git repository") {
 		t.Errorf("a folder within a repository: %v", err)
 	}
 
@@ -263,8 +264,8 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 		tree = strings.TrimSpace(string(out))
 	}
 	bomb := git("commit-tree", "-m", "bomb", tree)
-	var rejection *Rejection
-	if _, err := ReadCommit(t.Context(), dir, bomb, ""); !errors.As(err, &rejection) || rejection.Verdict != TooBig {
+	var rejection *verdict.Rejection
+	if _, err := intake.ReadCommit(t.Context(), dir, bomb, ""); !errors.As(err, &rejection) || rejection.Verdict != verdict.TooBig {
 		t.Errorf("a bomb of trees: %v", err)
 	}
 }
@@ -272,13 +273,13 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 // Malicious archives, and archives that different programs would unpack differently, are rejected with a reason.
 func TestUnsafeArchivesAreRejected(t *testing.T) {
 	tier.Long(t) // it packs and unpacks very large archives
-	many := make([]member, MaxEntries+1)
+	many := make([]member, intake.MaxEntries+1)
 	for i := range many {
 		many[i] = member{name: fmt.Sprintf("f%d.txt", i)}
 	}
 	zeros := strings.Repeat("\x00", 1<<20)
 	var bomb []member
-	for i := range MaxUnpacked>>20 + 1 {
+	for i := range intake.MaxUnpacked>>20 + 1 {
 		bomb = append(bomb, member{name: fmt.Sprintf("b%d.bin", i), body: zeros})
 	}
 	var code []member
@@ -290,59 +291,59 @@ func TestUnsafeArchivesAreRejected(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		members []member
-		want    Verdict
+		want    verdict.Verdict
 		reason  string
 	}{
-		{"up and out", []member{{"../../etc/passwd", "x", 0}}, Unreadable, "points outside"},
-		{"up in the middle", []member{{"a/../../b.go", "x", 0}}, Unreadable, "points outside"},
-		{"absolute", []member{{"/etc/cron.d/x.go", "x", 0}}, Unreadable, "points outside"},
-		{"drive", []member{{"C:/x.go", "x", 0}}, Unreadable, "drive letter"},
-		{"backslash", []member{{`raft\..\..\x.go`, "x", 0}}, Unreadable, "points outside"},
-		{"network path", []member{{`\\host\x.go`, "x", 0}}, Unreadable, "points outside"},
-		{"both separators", []member{ok, {`raft\raft.go`, "x", 0}}, Unreadable, "two files"},
-		{"newline", []member{{"a\nb.go", "x", 0}}, Unreadable, "control characters"},
-		{"escape", []member{{"\x1b[2Ja.go", "x", 0}}, Unreadable, "control characters"},
-		{"twice", []member{ok, ok}, Unreadable, "two files"},
-		{"file and folder", []member{{"raft", "x", 0}, ok}, Unreadable, "a file and a folder"},
-		{"long", []member{{strings.Repeat("a", 600) + ".go", "x", 0}}, Unreadable, "longer than"},
-		{"deep", []member{{strings.Repeat("a/", 40) + "x.go", "x", 0}}, Unreadable, "longer than"},
-		{"many", many, TooBig, "more than 10000 files"},
-		{"much code", code, TooBig, "Go files have more than"},
+		{"up and out", []member{{"../../etc/passwd", "x", 0}}, verdict.Unreadable, "points outside"},
+		{"up in the middle", []member{{"a/../../b.go", "x", 0}}, verdict.Unreadable, "points outside"},
+		{"absolute", []member{{"/etc/cron.d/x.go", "x", 0}}, verdict.Unreadable, "points outside"},
+		{"drive", []member{{"C:/x.go", "x", 0}}, verdict.Unreadable, "drive letter"},
+		{"backslash", []member{{`raft\..\..\x.go`, "x", 0}}, verdict.Unreadable, "points outside"},
+		{"network path", []member{{`\\host\x.go`, "x", 0}}, verdict.Unreadable, "points outside"},
+		{"both separators", []member{ok, {`raft\raft.go`, "x", 0}}, verdict.Unreadable, "two files"},
+		{"newline", []member{{"a\nb.go", "x", 0}}, verdict.Unreadable, "control characters"},
+		{"escape", []member{{"\x1b[2Ja.go", "x", 0}}, verdict.Unreadable, "control characters"},
+		{"twice", []member{ok, ok}, verdict.Unreadable, "two files"},
+		{"file and folder", []member{{"raft", "x", 0}, ok}, verdict.Unreadable, "a file and a folder"},
+		{"long", []member{{strings.Repeat("a", 600) + ".go", "x", 0}}, verdict.Unreadable, "longer than"},
+		{"deep", []member{{strings.Repeat("a/", 40) + "x.go", "x", 0}}, verdict.Unreadable, "longer than"},
+		{"many", many, verdict.TooBig, "more than 10000 files"},
+		{"much code", code, verdict.TooBig, "Go files have more than"},
 	} {
 		for kind, b := range map[string][]byte{"zip": zipped(t, c.members...), "tar.gz": tarred(t, c.members...)} {
-			_, err := Unpack(kind, b)
-			var rejection *Rejection
+			_, err := intake.Unpack(kind, b)
+			var rejection *verdict.Rejection
 			if !errors.As(err, &rejection) || rejection.Verdict != c.want || !strings.Contains(rejection.Reason.En, c.reason) {
 				t.Errorf("%s as %s: %v, expected %s: %s", c.name, kind, err, c.want, c.reason)
 			}
 		}
 	}
 
-	_, err := Unpack("tar.gz", tarred(t, bomb...))
-	var rejection *Rejection
+	_, err := intake.Unpack("tar.gz", tarred(t, bomb...))
+	var rejection *verdict.Rejection
 	if !errors.As(err, &rejection) {
 		t.Errorf("a bomb as tar.gz: got the error %v, want a *Rejection", err)
-	} else if want := "unpacks to more"; rejection.Verdict != TooBig || !strings.Contains(rejection.Reason.En, want) {
+	} else if want := "unpacks to more"; rejection.Verdict != verdict.TooBig || !strings.Contains(rejection.Reason.En, want) {
 		t.Errorf("a bomb as tar.gz: Verdict = %q and Reason = %q, want %q and a reason with %q",
-			rejection.Verdict, rejection.Reason, TooBig, want)
+			rejection.Verdict, rejection.Reason, verdict.TooBig, want)
 	}
 
 	var bombs []member // each archive unpacks to less than MaxUnpacked, but together they exceed it
 	for i := range 3 {
 		bombs = append(bombs, member{fmt.Sprintf("%d.tar.gz", i), string(tarred(t, bomb[:len(bomb)/2]...)), 0})
 	}
-	if _, err := Unpack("zip", zipped(t, bombs...)); !errors.As(err, &rejection) || rejection.Verdict != TooBig {
+	if _, err := intake.Unpack("zip", zipped(t, bombs...)); !errors.As(err, &rejection) || rejection.Verdict != verdict.TooBig {
 		t.Errorf("bombs in a zip: %v", err)
 	}
 
 	// Files in a zip that the build doesn't need are never unpacked, so their size doesn't matter.
-	if _, err := Unpack("zip", zipped(t, append(bomb, ok)...)); err != nil {
+	if _, err := intake.Unpack("zip", zipped(t, append(bomb, ok)...)); err != nil {
 		t.Errorf("a zip with large files that no build reads: %v", err)
 	}
 
 	for _, b := range []string{"", "hello", "PK\x03\x04", "\x1f\x8b\x08"} {
 		for _, kind := range []string{"zip", "tar", "tar.gz"} {
-			if f, err := Unpack(kind, []byte(b)); err == nil && len(intake.Names(f)) > 0 {
+			if f, err := intake.Unpack(kind, []byte(b)); err == nil && len(intake.Names(f)) > 0 {
 				t.Errorf("%q as %s was taken", b, kind)
 			}
 		}
@@ -356,15 +357,15 @@ func FuzzUnpack(f *testing.F) {
 	f.Add("tar", []byte("x"))
 	f.Add("zip", zipped(f, member{"a.zip", string(zipped(f, member{"b/c.zip", string(zipped(f, member{"d.zip", "x", 0})), 0})), 0}))
 	f.Fuzz(func(t *testing.T, kind string, b []byte) {
-		files, err := Unpack(kind, b)
+		files, err := intake.Unpack(kind, b)
 		if err != nil {
-			var rejection *Rejection
+			var rejection *verdict.Rejection
 			if !errors.As(err, &rejection) || rejection.Reason.IsZero() {
 				t.Fatalf("%v is no *Rejection with a reason", err)
 			}
 			return
 		}
-		again, err := Unpack("zip", files.Zip())
+		again, err := intake.Unpack("zip", files.Zip())
 		if err != nil || again.Hash() != files.Hash() {
 			t.Fatalf("packed again: %v", err)
 		}
@@ -379,21 +380,21 @@ func TestLargeArchiveInADownload(t *testing.T) {
 	if err := os.WriteFile(name, nil, 0o666); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Truncate(name, MaxArchive+17); err != nil {
+	if err := os.Truncate(name, intake.MaxArchive+17); err != nil {
 		t.Fatal(err)
 	}
 
-	_, alone := ReadSubmission(name)
+	_, alone := intake.ReadSubmission(name)
 	var downloads intake.DownloadReader
 	defer downloads.Close()
 	_, inClass := downloads.ReadFiles(dir, []lms.File{{Path: "smithbob_813_9035_lab.zip", Name: "lab.zip"}})
 	type rejection struct {
-		Verdict Verdict
+		Verdict verdict.Verdict
 		Reason  string
 	}
-	want := rejection{TooBig, "the archive has 64.1 MiB, but the limit is 64 MiB"}
+	want := rejection{verdict.TooBig, "the archive has 64.1 MiB, but the limit is 64 MiB"}
 	for name, err := range map[string]error{"alone": alone, "in a class": inClass} {
-		if r, ok := errors.AsType[*Rejection](err); !ok {
+		if r, ok := errors.AsType[*verdict.Rejection](err); !ok {
 			t.Errorf("%s: got the error %v, want a *Rejection", name, err)
 		} else if d := cmp.Diff(want, rejection{r.Verdict, r.Reason.En}); d != "" {
 			t.Errorf("%s: the rejection (-want +got):\n%s", name, d)
@@ -402,13 +403,13 @@ func TestLargeArchiveInADownload(t *testing.T) {
 }
 
 func TestBackslashesSeparateFolders(t *testing.T) {
-	want, err := Unpack("zip", submissionZip(t, "++++"))
+	want, err := intake.Unpack("zip", submissionZip(t, "++++"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	members := []member{{`lab\`, "", 0}, {`.\lab\go.mod`, "module x\n", 0}, {`lab\raft\raft.go`, "++++", 0}, {`lab\.git\HEAD`, "x", 0}}
 	for kind, data := range map[string][]byte{"zip": zipped(t, members...), "tar.gz": tarred(t, members...)} {
-		if got, err := Unpack(kind, data); err != nil || got.Hash() != want.Hash() {
+		if got, err := intake.Unpack(kind, data); err != nil || got.Hash() != want.Hash() {
 			t.Errorf("%s has other files than with slashes: %v", kind, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // This file converts between the exported types Student and Class and the types of the ledger, the log in which a
@@ -215,12 +216,12 @@ func enrolledStudents(r *roster.Roster) []*roster.Student {
 // wasNotRead reports whether the student's code couldn't be read, through no fault of the student. That includes the
 // verdict `Nothing`, which an imported batch.json has for a wrong path.
 func (e *Entry) wasNotRead() bool {
-	return e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
+	return e.Submission == rejectionHash(e.ID, verdict.Ungraded) || e.Submission == rejectionHash(e.ID, verdict.Nothing)
 }
 
 // rejectionHash returns a stand-in for Record.Submission if a student's submission is missing or unreadable, so that
 // there are no files to hash. The hash doesn't depend on the error message. The stored message stays up to date
 // anyway, because each batch that sees the submission overwrites its Record.
-func rejectionHash(student string, v Verdict) string {
+func rejectionHash(student string, v verdict.Verdict) string {
 	return ledger.Hash(fmt.Appendf(nil, "raftlab unfit 1\n%s\n%s", v, student))
 }

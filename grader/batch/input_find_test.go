@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 const ada = "package raft // Ada's\n"
@@ -36,7 +37,7 @@ func describeSubmissions(t *testing.T, args ...string) string {
 	var lines []string
 	for _, s := range class.Students {
 		f, err := s.read(t.Context(), &downloads)
-		var rejection *Rejection
+		var rejection *verdict.Rejection
 		switch {
 		case errors.As(err, &rejection):
 			lines = append(lines, fmt.Sprintf("%s: %s: %s", s.ID, rejection.Verdict, rejection.Reason.En))
@@ -156,7 +157,7 @@ func (rejectingExecutor) Grade(_ context.Context, keys []string, job func(string
 	for _, key := range keys {
 		j, err := job(key)
 		if err == nil {
-			rejection := &Rejection{Verdict: TooSlow}
+			rejection := &verdict.Rejection{Verdict: verdict.TooSlow}
 			err = done(key, &Reply{Record: newRecord(&j.Spec, j.Submission).reject(rejection).JSON()})
 		}
 		if err != nil {

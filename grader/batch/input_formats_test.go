@@ -113,7 +113,7 @@ func TestForms(t *testing.T) {
 		{"Canvas", "Student,ID,SIS User ID,Section,Raft lab (77)\n    Points Possible,,,,50.50\nChloé Müller,812,s1,A,\nAda Lovelace,813,s2,A,41.25\nBob Smith,814,s3,B,EX\n", upload, tableForms},
 		{"Moodle", "Identifier,Full name,Grade,Maximum Grade,Last modified (grade)\nParticipant 812,Chloé Müller,,50.50,-\nParticipant 813,Ada Lovelace,41.25,50.50,-\n", upload, tableForms},
 		{"class list", "student,name,email,submitted\nchloe,Chloé Müller,c@example.org,2026-10-01T21:40:00+02:00\nada,Ada Lovelace,a@example.org,\n812,Bob Smith,b@example.org,\n", func(b []byte) (any, error) {
-			return ReadRoster(strings.NewReader(string(b)), ".")
+			return parseRoster(strings.NewReader(string(b)), ".")
 		}, tableForms},
 		{"course file", "title = \"Systèmes, Ada\"\ndue = 2026-10-01T23:59:00+02:00\n\n[late]\nper_day = 10\n", func(b []byte) (any, error) {
 			return ParseCourse("grade.toml", b)

@@ -28,7 +28,7 @@ func TestContentsDecideTheFormat(t *testing.T) {
 			writeFile(t, filepath.Join(dir, name), data)
 			writeFile(t, filepath.Join(dir, "log.gz"), []byte("no archive"))
 			for _, path := range []string{filepath.Join(dir, name), dir} {
-				f, err := ReadSubmission(path)
+				f, err := intake.ReadSubmission(path)
 				if err != nil {
 					t.Errorf("%s as %s: got the error %v, want none", format, name, err)
 					continue
@@ -43,7 +43,7 @@ func TestContentsDecideTheFormat(t *testing.T) {
 		}
 	}
 
-	if _, err := Unpack("zip", []byte("Rar!\x1a\x07\x00")); err == nil || !strings.Contains(err.Error(), "format is rar") {
+	if _, err := intake.Unpack("zip", []byte("Rar!\x1a\x07\x00")); err == nil || !strings.Contains(err.Error(), "format is rar") {
 		t.Errorf("a renamed rar: %v", err)
 	}
 }
@@ -60,11 +60,11 @@ func TestBzip2(t *testing.T) {
 		"a/raft.go report.pdf": {{"a/lab.tbz2", data, 0}, {"report.zip", string(zipped(t, member{"report.pdf", "", 0})), 0}},
 		"lab/go.mod lab/raft/raft.go old.tar.bz2": {{"old.tar.bz2", data, 0}, {"lab.zip", string(submissionZip(t, ada)), 0}},
 	} {
-		if f, err := Unpack("zip", zipped(t, uploads...)); err != nil || strings.Join(intake.Names(f), " ") != want {
+		if f, err := intake.Unpack("zip", zipped(t, uploads...)); err != nil || strings.Join(intake.Names(f), " ") != want {
 			t.Errorf("got %v, %v, want %s", f, err, want)
 		}
 	}
-	if _, err := Unpack("tar.bz2", []byte(data[:len(data)/2])); err == nil {
+	if _, err := intake.Unpack("tar.bz2", []byte(data[:len(data)/2])); err == nil {
 		t.Error("half an archive was accepted")
 	}
 }
@@ -82,7 +82,7 @@ func TestCodePagesInDownloadsAndFolders(t *testing.T) {
 		t.Skip("names must be UTF-8 here: ", err)
 	}
 	writeFile(t, filepath.Join(dir, "\x9abung3", "raft.go"), []byte("package raft"))
-	if f, err := ReadSubmission(dir); err != nil || intake.Contents(f, "Übung3/raft.go") == nil {
+	if f, err := intake.ReadSubmission(dir); err != nil || intake.Contents(f, "Übung3/raft.go") == nil {
 		t.Errorf("%v, %v", f, err)
 	}
 }
@@ -93,7 +93,7 @@ func TestExtractSubmission(t *testing.T) {
 	writeFile(t, archive, zipped(t, append(kept, member{"link.go", archive, fs.ModeSymlink})...))
 
 	dir := t.TempDir()
-	if err := ExtractSubmission(archive, dir, "step.txt"); err != nil {
+	if err := intake.Extract(archive, dir, "step.txt"); err != nil {
 		t.Fatal(err)
 	}
 	for _, m := range kept {
@@ -107,7 +107,7 @@ func TestExtractSubmission(t *testing.T) {
 
 	mine := filepath.Join(t.TempDir(), "raft.go")
 	writeFile(t, mine, []byte("mine"))
-	if err := ExtractSubmission(archive, filepath.Dir(mine)); err == nil || readFile(t, mine) != "mine" {
+	if err := intake.Extract(archive, filepath.Dir(mine)); err == nil || readFile(t, mine) != "mine" {
 		t.Errorf("an existing file: %v", err)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // Student identifies a student and the location of their submission.
@@ -62,23 +63,23 @@ type Student struct {
 	otherTeam      string          // a different team in a later row, which causes a warning but is not used
 }
 
-func nothingSubmitted() *Rejection {
-	return &Rejection{Verdict: Nothing, Reason: i18n.New("nothing was submitted", "没有提交任何内容")}
+func nothingSubmitted() *verdict.Rejection {
+	return &verdict.Rejection{Verdict: verdict.Nothing, Reason: i18n.New("nothing was submitted", "没有提交任何内容")}
 }
 
 // read returns the student's submitted files.
-func (s *Student) read(ctx context.Context, downloads *intake.DownloadReader) (*Files, error) {
+func (s *Student) read(ctx context.Context, downloads *intake.DownloadReader) (*intake.Files, error) {
 	switch _, err := os.Stat(s.Path); {
 	case s.Path == "":
 		return nil, nothingSubmitted()
 	case errors.Is(err, os.ErrNotExist):
 		return nil, i18n.Errorf("%s does not exist", "%s 不存在", s.Path)
 	case s.Commit != "":
-		return ReadCommit(ctx, s.Path, s.Commit, s.Folder)
+		return intake.ReadCommit(ctx, s.Path, s.Commit, s.Folder)
 	case len(s.Files) > 0:
 		return downloads.ReadFiles(s.Path, s.Files)
 	}
-	return ReadSubmission(s.Path)
+	return intake.ReadSubmission(s.Path)
 }
 
 // studentsInRoster parses a roster, which is a table with a row for each student. It has the column "student" and,

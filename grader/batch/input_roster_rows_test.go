@@ -30,7 +30,7 @@ func TestPlaceholdersJoinNoStudents(t *testing.T) {
 	for _, column := range []string{"team", "email", "student id", "username", "path", "commit"} {
 		for _, none := range []string{"-", "—", "#N/A", "n/a", "?"} {
 			list := "student," + column + "\nana," + none + "\nben," + none + "\n"
-			students, err := ReadRoster(strings.NewReader(list), ".")
+			students, err := parseRoster(strings.NewReader(list), ".")
 			if err != nil || len(students) != 2 {
 				t.Fatalf("%q: %v, %v", list, students, err)
 			}
@@ -50,7 +50,7 @@ func TestPlaceholdersJoinNoStudents(t *testing.T) {
 
 func TestDotsArePaths(t *testing.T) {
 	for cell, want := range map[string]string{".": "a/b", "./": "a/b", "..": "a", "../..": ".", "...": ""} {
-		all, err := ReadRoster(strings.NewReader("student,path,team\nana,"+cell+","+cell+"\n"), "a/b")
+		all, err := parseRoster(strings.NewReader("student,path,team\nana,"+cell+","+cell+"\n"), "a/b")
 		if err != nil || len(all) != 1 {
 			t.Errorf("%s: got %+v and the error %v, want one student", cell, all, err)
 			continue
@@ -62,7 +62,7 @@ func TestDotsArePaths(t *testing.T) {
 			t.Errorf("%s: Group = %q, want none", cell, all[0].Group)
 		}
 	}
-	if _, err := ReadRoster(strings.NewReader("student,path,commit,folder\nana,.,main,..\n"), "."); err == nil {
+	if _, err := parseRoster(strings.NewReader("student,path,commit,folder\nana,.,main,..\n"), "."); err == nil {
 		t.Error("a folder outside the commit was accepted")
 	}
 }
@@ -131,7 +131,7 @@ func TestTablesNameWhatIsNotUsed(t *testing.T) {
 }
 
 func TestFurtherRowCompletesAStudent(t *testing.T) {
-	all, err := ReadRoster(strings.NewReader("student,team,extended until\nana,,\nana,red,2026-10-05T23:59:00Z\n"), ".")
+	all, err := parseRoster(strings.NewReader("student,team,extended until\nana,,\nana,red,2026-10-05T23:59:00Z\n"), ".")
 	if err != nil || len(all) != 1 {
 		t.Fatalf("got %+v and the error %v, want one student", all, err)
 	}
@@ -143,8 +143,8 @@ func TestFurtherRowCompletesAStudent(t *testing.T) {
 	}
 }
 
-// ReadRoster parses the text of a roster. Paths are relative to dir.
-func ReadRoster(r io.Reader, dir string) ([]Student, error) {
+// parseRoster parses the text of a roster. Paths are relative to dir.
+func parseRoster(r io.Reader, dir string) ([]Student, error) {
 	b, err := io.ReadAll(r)
 	if err != nil {
 		return nil, err

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A feedbackAddress tells Canvas or Moodle who receives a feedback file. Moodle needs a name and a participant number.
@@ -90,7 +91,7 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 	readers := make(map[feedbackAddress][]*Grade)
 	used := false // whether anyone submitted through this LMS
 	for _, g := range b.Students {
-		pending := g.Verdict == Ungraded || g.reportWaits
+		pending := g.Verdict == verdict.Ungraded || g.reportWaits
 		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
 		elsewhere := !submitted && g.student.Numbers[system] == ""
 		wanted, hasRow := b.getsReport[bookRow{g.student, system}]

@@ -126,14 +126,14 @@ func (s *Store) writeJPlag(dir, name string, data []byte) error {
 	return os.WriteFile(name, data, 0o666)
 }
 
-func pairsOf(groups []Similar) (pairs []SimilarPair) {
+func pairsOf(groups []similar.Similar) (pairs []similar.SimilarPair) {
 	for _, g := range groups {
 		pairs = append(pairs, g.Pairs...)
 	}
 	return pairs
 }
 
-func writeSimilarJSON(w io.Writer, groups []Similar, tutorials []tutorialProgram) error {
+func writeSimilarJSON(w io.Writer, groups []similar.Similar, tutorials []tutorialProgram) error {
 	type group struct {
 		Students []string `json:"students"`
 		Pairs    []any    `json:"pairs"`
@@ -154,7 +154,7 @@ func writeSimilarJSON(w io.Writer, groups []Similar, tutorials []tutorialProgram
 const maxShownPassages = 20
 
 func (b *GradeBook) writeSimilarText(
-	out io.Writer, groups []Similar, tutorials []tutorialProgram, undecided bool,
+	out io.Writer, groups []similar.Similar, tutorials []tutorialProgram, undecided bool,
 ) error {
 	w := bufio.NewWriter(out)
 	line := func(t i18n.Text) { fmt.Fprintln(w, t.In(cmp.Or(b.folder.course.Feedback.Lang, "en"))) }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/similar"
 )
@@ -79,7 +80,7 @@ func (r *workReader) readAll(grades []*Grade) (works []similar.Work, _ error) {
 			for _, f := range files {
 				err := r.folder.store.writeJPlag(path.Join("submissions", g.ID), f.Path, f.Data)
 				// A file that wasn't compiled may have a name that this system doesn't allow, which must not stop the batch.
-				inFile := func(fn Function) bool { return fn.File == f.Path }
+				inFile := func(fn similar.Function) bool { return fn.File == f.Path }
 				if err != nil && slices.ContainsFunc(record.Functions, inFile) {
 					return nil, err
 				}
@@ -101,7 +102,7 @@ func (r *workReader) read(hash string) (*similar.Code, []submission.SourceFile, 
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", name, err)
 	}
-	stored, err := Unpack("zip", data)
+	stored, err := intake.Unpack("zip", data)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", name, err)
 	}

@@ -36,7 +36,7 @@ type copiesClass struct {
 	dir    string
 	o      Options
 	book   *GradeBook
-	groups []Similar
+	groups []similar.Similar
 }
 
 func newCopiesClass(t *testing.T, lab, course string) *copiesClass {
@@ -92,7 +92,7 @@ func (c *copiesClass) batch(inputs ...string) {
 	c.book, err = Report(c.o.Store, c.o.Course, c.o.Lab, time.Now(), []export.Format{export.Summary, export.JUnit})
 	c.check(err)
 
-	var found struct{ Groups []Similar }
+	var found struct{ Groups []similar.Similar }
 	c.check(json.Unmarshal([]byte(cmp.Or(c.result("similar.json"), "{}")), &found))
 	c.groups = found.Groups
 }

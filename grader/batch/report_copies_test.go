@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/similar"
 )
 
 // disguisedNames matches the identifiers of the correct server that a plagiarist would rename.
@@ -92,7 +93,7 @@ func TestSimilarInABatch(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	var found struct{ Groups []Similar }
+	var found struct{ Groups []similar.Similar }
 	data, err := os.ReadFile(filepath.Join(out, "similar.json"))
 	if err != nil || json.Unmarshal(data, &found) != nil {
 		t.Fatalf("%v: %s", err, data)

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // Explain returns lines of text for the instructor that list a student's attempts and show the calculation from the
@@ -25,7 +26,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, formatStudents(s.Mates...)))
 	}
 
-	g := &Grade{Verdict: Ungraded}
+	g := &Grade{Verdict: verdict.Ungraded}
 	if i := slices.IndexFunc(b.Students, func(g *Grade) bool { return g.student == s }); i >= 0 {
 		g = b.Students[i]
 	}
@@ -34,14 +35,14 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	for i, a := range s.Attempts {
 		mark := " "
 		when := i18n.New("time unknown", "时间未知")
-		worth := Ungraded.Text()
+		worth := verdict.Ungraded.Text()
 		if g.partsOf(a) != nil {
 			mark = "*"
 		}
 		if text := b.formatAttemptTime(g, a); text != "" {
 			when = i18n.Verbatim(text)
 		}
-		if x := b.score(s, a); x != nil && x.Verdict == Graded {
+		if x := b.score(s, a); x != nil && x.Verdict == verdict.Graded {
 			worth = i18n.Sprintf("%s points", "%s 分", twoDecimals(x.Points))
 		} else if x != nil {
 			worth = x.Verdict.Text()
@@ -63,11 +64,11 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		return append(lines, i18n.Sprintf("There is no grade: %v. %v.", "没有成绩：%v。%v。", g.Reason, incompleteRemedy)), nil
 	case g.isUnsupported():
 		return append(lines, i18n.Sprintf("There is no grade: %v", "没有成绩：%v", g.Reason)), nil
-	case g.Verdict == Ungraded && g.record != nil && g.record.Unrecognized:
+	case g.Verdict == verdict.Ungraded && g.record != nil && g.record.Unrecognized:
 		return append(lines, i18n.Sprintf(
 			"There is no grade, because it is unclear which code to grade: %v",
 			"无法确定该评哪些代码，所以没有成绩：%v", g.Reason)), nil
-	case g.Verdict == Ungraded:
+	case g.Verdict == verdict.Ungraded:
 		return append(lines, i18n.New("There is no grade yet. Run the batch again.", "还没有成绩。请重新运行批次。")), nil
 	}
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 func TestFeedbackNamesTheVisibleFailedTests(t *testing.T) {
@@ -17,7 +18,7 @@ func TestFeedbackNamesTheVisibleFailedTests(t *testing.T) {
 		part.Tests = append(part.Tests,
 			grader.TestResult{Part: part.Name, Name: name, Status: grader.Failed, Failure: &grader.Failure{}})
 	}
-	record := &Record{Verdict: Graded, Result: &grader.Result{Status: grader.Failed, Parts: []grader.PartResult{part}}}
+	record := &Record{Verdict: verdict.Graded, Result: &grader.Result{Status: grader.Failed, Parts: []grader.PartResult{part}}}
 
 	first := []string{"election/initial"}
 	for _, c := range []struct {
@@ -47,7 +48,7 @@ func TestFeedbackExplainsHiddenTests(t *testing.T) {
 		{Part: "election", Name: "reelection", Status: grader.Passed},
 		{Part: "election", Name: "many", Status: grader.Failed, Failure: &grader.Failure{}},
 	}}
-	record := &Record{Verdict: Graded, Result: &grader.Result{Status: grader.Failed, Parts: []grader.PartResult{part}}}
+	record := &Record{Verdict: verdict.Graded, Result: &grader.Result{Status: grader.Failed, Parts: []grader.PartResult{part}}}
 
 	for _, c := range []struct {
 		lang   string

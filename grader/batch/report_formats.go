@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // sheet converts a grade to the input of package export.
@@ -29,7 +30,7 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 
 	o := v.options()
 	switch g.Verdict {
-	case Graded:
+	case verdict.Graded:
 		s.Facts = export.FactsOf(g.record.Result, o.HideSeeds)
 		shown, _ := g.visibleResult(v.hideTests)
 		s.Tally = report.Tally(shown, v.lang)
@@ -39,7 +40,7 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 			report.New(&b, o).Error(e)
 			s.Why, s.Where = b.String(), export.Places(e.Problems, v.lang)
 		}
-	case Ungraded:
+	case verdict.Ungraded:
 		s.State = export.Ungraded
 		s.Why = string(g.explainNoResult(v))
 	default:
@@ -54,7 +55,7 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		s.Why = why
 	}
 
-	if g.Verdict != Graded {
+	if g.Verdict != verdict.Graded {
 		s.Where = export.Places(g.record.Problems, v.lang)
 		if len(s.Where) == 0 {
 			s.Where = []export.Place{{Message: g.Reason.In(v.lang)}}
@@ -187,7 +188,7 @@ func (g *Grade) isOnTrack() bool {
 		points = points + t.Points
 		maxPoints = maxPoints + t.Max
 	}
-	return g.partsNotDue != nil && g.Verdict == Graded && points >= maxPoints/2
+	return g.partsNotDue != nil && g.Verdict == verdict.Graded && points >= maxPoints/2
 }
 
 // exportClass writes the class report, and the sheets of all students in the given formats.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
 
@@ -76,7 +77,7 @@ func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 		{Evidence: []i18n.Text{other, marked}, EvidenceWithLines: []i18n.Text{marked}},
 		{Evidence: append(stored, other)},
 	} {
-		r := &Record{Format: RecordFormat, Verdict: Graded, Key: new(Spec).Key(""), Result: &grader.Result{
+		r := &Record{Format: RecordFormat, Verdict: verdict.Graded, Key: new(Spec).Key(""), Result: &grader.Result{
 			Parts: []grader.PartResult{{Tests: []grader.TestResult{{Failure: f}}}},
 		}}
 		r, err := ParseRecord(r.JSON())

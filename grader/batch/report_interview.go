@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
@@ -92,7 +93,7 @@ func interviewScope(lab *grader.Lab, onReference bool) i18n.Text {
 func (s *Store) writeInterview(g *Grade, kept *storedTrace, v view, b *GradeBook) error {
 	name := path.Join("interviews", g.ID+".html")
 	file := filepath.Join(s.dir, filepath.FromSlash(name))
-	if kept == nil || kept.Interview == nil || g.Verdict != Graded {
+	if kept == nil || kept.Interview == nil || g.Verdict != verdict.Graded {
 		return disk.Remove(file)
 	}
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // writeLists writes attempts.csv, inputs.csv and unresolved.txt. The instructor uses these files to find mistakes in
@@ -43,16 +44,16 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 	for _, s := range enrolledStudents(b.folder.Roster) {
 		g := grades[s]
 		if g == nil {
-			g = &Grade{Verdict: Ungraded}
+			g = &Grade{Verdict: verdict.Ungraded}
 		}
 		for i, a := range s.Attempts {
 			attemptGrade := g
-			worth := string(Ungraded)
+			worth := string(verdict.Ungraded)
 			team := ""
 			if len(s.Attempts) > 1 {
 				attemptGrade = b.score(s, a)
 			}
-			if attemptGrade != nil && attemptGrade.Verdict == Graded {
+			if attemptGrade != nil && attemptGrade.Verdict == verdict.Graded {
 				worth = formatNumber(attemptGrade.Points)
 			} else if attemptGrade != nil {
 				worth = string(attemptGrade.Verdict)

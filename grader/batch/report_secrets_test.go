@@ -30,6 +30,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -539,8 +540,8 @@ func TestEveryExtensionKeepsSecrets(t *testing.T) {
 
 func TestFeedbackWithholdsAnErrorOfTheGrader(t *testing.T) {
 	course := &Course{Feedback: FeedbackRules{HideSeeds: true}}
-	record := &Record{Verdict: Ungraded, Reason: i18n.Verbatim("a/two, seed 987654321: out of memory")}
-	g := &Grade{Verdict: Ungraded, record: record, course: course}
+	record := &Record{Verdict: verdict.Ungraded, Reason: i18n.Verbatim("a/two, seed 987654321: out of memory")}
+	g := &Grade{Verdict: verdict.Ungraded, record: record, course: course}
 	for _, closed := range []bool{false, true} {
 		if text := g.feedbackText(course.studentView(closed)); bytes.Contains(text, []byte("987654321")) != closed {
 			t.Errorf("expected the seed: %v, got:\n%s", closed, text)

@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
@@ -29,7 +30,7 @@ func (c *Course) scoreResult(lab *grader.Lab, res *grader.Result) *Grade {
 		spec.Parts = append(spec.Parts, p.Name) // the command line can select other parts
 	}
 	lab = withoutParts(lab.ForEdition(res.Edition), absentIn(res))
-	return a.score(lab, Entry{}, &Record{Verdict: Graded, Result: res, Spec: spec})
+	return a.score(lab, Entry{}, &Record{Verdict: verdict.Graded, Result: res, Spec: spec})
 }
 
 // gradedParts returns the names of the parts that the course grades.
@@ -78,7 +79,7 @@ func (c *Course) Sheet(lab *grader.Lab, res *grader.Result, now time.Time, o rep
 func (c *Course) SheetOfError(err error, lab *grader.Lab, now time.Time, o report.Options) *export.Sheet {
 	a := c.assignmentFor(lab)
 	lab = withoutParts(lab, courselabs.AbsentParts(lab, c.Profile))
-	g := a.score(lab, Entry{}, &Record{Verdict: NoBuild, Spec: Spec{Rules: score.Rules, Parts: a.gradedParts()}})
+	g := a.score(lab, Entry{}, &Record{Verdict: verdict.NoBuild, Spec: Spec{Rules: score.Rules, Parts: a.gradedParts()}})
 
 	s := export.OfError(err, lab, o)
 	s.Max = g.Max

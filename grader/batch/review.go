@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A review collects the open questions about grades that may be wrong, during one call of Report. Each question is asked
@@ -145,7 +146,7 @@ func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 func (r *review) keepNotesOfUngraded() {
 	for _, g := range r.Students {
 		stored := r.storedStates[g.ID].Notes
-		if g.Verdict != Ungraded || len(stored) == 0 {
+		if g.Verdict != verdict.Ungraded || len(stored) == 0 {
 			continue
 		}
 		state := r.states[g.ID]
@@ -196,7 +197,7 @@ func (b *GradeBook) noteGrades(past *pastBook) {
 		if g.penalized {
 			penalized = append(penalized, formatStudents(g.student))
 		}
-		if g.Verdict == Graded {
+		if g.Verdict == verdict.Graded {
 			releases[g.record.Spec.Go] = true
 		}
 	}

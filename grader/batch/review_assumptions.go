@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -221,7 +222,8 @@ var repackRemedy = i18n.New("Pack its code as a zip or ask for a new one, name t
 
 // needsRepacking reports whether a student has no grade because grade can't unpack the format of their archive.
 func (f *folder) needsRepacking(g *Grade) bool {
-	return g.Verdict == Ungraded && g.record != nil && g.record.Unrecognized && !f.store.hasSubmission(g.record.Submission)
+	return g.Verdict == verdict.Ungraded && g.record != nil && g.record.Unrecognized &&
+		!f.store.hasSubmission(g.record.Submission)
 }
 
 // checkUnreadable lists the submissions in which no code could be found.
@@ -230,7 +232,8 @@ func (r *review) checkUnreadable() {
 	var unrecognized []i18n.Text
 	var students []*roster.Student
 	for _, g := range r.Students {
-		if g.Verdict == Ungraded && g.record.Unrecognized && !g.isUnsupported() && !f.needsRepacking(g) && !r.mayBeWholeClass(g) {
+		if g.Verdict == verdict.Ungraded && g.record.Unrecognized && !g.isUnsupported() &&
+			!f.needsRepacking(g) && !r.mayBeWholeClass(g) {
 			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), g.Reason))
 			students = append(students, g.student)
 		}
@@ -255,9 +258,11 @@ func (r *review) checkUnreadable() {
 			return ""
 		})
 
-	cannotOpen := func(record *Record) bool { return record.Verdict == Unreadable || record.Verdict == TooBig }
+	cannotOpen := func(record *Record) bool {
+		return record.Verdict == verdict.Unreadable || record.Verdict == verdict.TooBig
+	}
 	oneOfSeveral := func(g *Grade, a *roster.Attempt) bool {
-		if len(g.student.Attempts) < 2 || g.Verdict == Ungraded || f.choosesAttempt(g) ||
+		if len(g.student.Attempts) < 2 || g.Verdict == verdict.Ungraded || f.choosesAttempt(g) ||
 			!slices.Contains(f.candidates(g.student), a) {
 			return false
 		}
@@ -278,7 +283,7 @@ func (r *review) checkUnreadable() {
 				return false
 			}
 			_, record := f.entry(g.student, a)
-			return cannotOpen(record) || record.Verdict == Nothing
+			return cannotOpen(record) || record.Verdict == verdict.Nothing
 		}))
 
 	r.noteStudents(

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/explain/advice"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 )
@@ -60,7 +61,7 @@ func (r *review) checkMachine() {
 		i18n.New("If the reason is an error in the lab, correct the lab first. Run the command again. If only this submission keeps failing, use a machine that allows the course's [limits], or set the student's points in the course file",
 			"如果原因是实验有错，请先改正实验。请再运行一次命令。如果只有这份提交一直失败，请换一台满足课程 [limits] 的机器，或在课程文件里设置该学生的 points"),
 		func(g *Grade) string {
-			if g.Verdict != Ungraded || !g.record.MachineDependent {
+			if g.Verdict != verdict.Ungraded || !g.record.MachineDependent {
 				return ""
 			}
 			reason, _, _ := strings.Cut(g.Reason.In(f.course.Feedback.Lang), "\n")
@@ -97,7 +98,8 @@ func (r *Record) buildProblems(kind submission.Kind) []submission.Problem {
 	if e := advice.BuildError(r.Result); e != nil && e.Kind == kind {
 		return e.Problems
 	}
-	if (kind == submission.Compile && r.Verdict == NoBuild) || (kind == submission.Refused && r.Verdict == Refused) {
+	if (kind == submission.Compile && r.Verdict == verdict.NoBuild) ||
+		(kind == submission.Refused && r.Verdict == verdict.Refused) {
 		return r.Problems
 	}
 	return nil
@@ -134,7 +136,7 @@ func (r *review) checkIncomplete() {
 // isUnsupported reports whether a student has no grade because their code is written for an unknown course year or a
 // newer Go.
 func (g *Grade) isUnsupported() bool {
-	return g.Verdict == Ungraded && g.record != nil && g.record.Unsupported
+	return g.Verdict == verdict.Ungraded && g.record != nil && g.record.Unsupported
 }
 
 // checkUnsupported lists the students for whom isUnsupported is true, with one note for each reason. A student can

@@ -114,7 +114,7 @@ func (f *folder) refusedModules(record *Record) []module.Version {
 }
 
 // importAt returns the import path in the line of a problem, or "".
-func importAt(files *Files, p submission.Problem) string {
+func importAt(files *intake.Files, p submission.Problem) string {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, "", string(intake.Contents(files, p.File)), parser.ImportsOnly)
 	if err != nil {
@@ -129,7 +129,7 @@ func importAt(files *Files, p submission.Problem) string {
 }
 
 // goModOf returns the nearest valid go.mod above a file, or an empty one.
-func goModOf(files *Files, name string) *modfile.File {
+func goModOf(files *intake.Files, name string) *modfile.File {
 	for name != path.Dir(name) {
 		name = path.Dir(name)
 		mod, err := modfile.ParseLax("go.mod", intake.Contents(files, path.Join(name, "go.mod")), nil)

@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // This file finds grades that contradict the LMS. In a file name such as team7_LATE_812_9034_lab.zip, Canvas encodes
@@ -107,7 +108,7 @@ func (r *review) lateWithoutMark(unmarked func(*roster.Attempt) bool) subjectFun
 	}
 
 	return partsWhere(func(g *Grade, p *script.Part) bool {
-		if g.Verdict == Ungraded || f.setsPoints(g) {
+		if g.Verdict == verdict.Ungraded || f.setsPoints(g) {
 			return false
 		}
 

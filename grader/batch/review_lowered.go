@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // checkLoweredGrades warns about each student whose grade is lower than after an earlier command, and updates the
@@ -47,7 +48,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	var ids []string
 	var students []*roster.Student
 	for _, g := range r.Students {
-		if g.Verdict == Ungraded {
+		if g.Verdict == verdict.Ungraded {
 			continue
 		}
 		var drops []i18n.Text
@@ -124,11 +125,11 @@ func (state reviewState) updateBest(g *Grade, byPart bool) (next reviewState, dr
 
 // A recordedGrade has the parts of a Grade that are needed to explain a later change.
 type recordedGrade struct {
-	Final    float64 `json:"final"`
-	Points   float64 `json:"points"`
-	Max      float64 `json:"max"`
-	Verdict  Verdict `json:"verdict"`
-	Personal float64 `json:"personal,omitempty"` // the share of Final that comes from "points" or "adjust"
+	Final    float64         `json:"final"`
+	Points   float64         `json:"points"`
+	Max      float64         `json:"max"`
+	Verdict  verdict.Verdict `json:"verdict"`
+	Personal float64         `json:"personal,omitempty"` // the share of Final that comes from "points" or "adjust"
 	// Parts has the points of each part, if the parts have separate deadlines.
 	Parts      map[string]partPoints `json:"parts,omitempty"`
 	Submitted  time.Time             `json:"submitted,omitzero"`

@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/lab/score"
 	"github.com/raftlab/raftlab/internal/shell"
 )
@@ -72,7 +73,7 @@ func (r *review) checkMisreadNames() (misread []string) {
 	notes := len(r.Unresolved)
 	r.noteStudents(i18n.Sprintf("Wrong grades, because %v", "这些成绩有误，因为%v", cause), remedy, func(g *Grade) string {
 		right := corrected.gradeOf(g.student)
-		if g.Verdict == Ungraded || (right.Final == g.Final && right.Max == g.Max) {
+		if g.Verdict == verdict.Ungraded || (right.Final == g.Final && right.Max == g.Max) {
 			return ""
 		}
 		format := func(g *Grade) string { return twoDecimals(g.Final) + "/" + twoDecimals(g.Max) }

@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // Options configures Run.
@@ -70,26 +71,26 @@ type Executor interface {
 
 // Progress describes how far a batch has advanced.
 type Progress struct {
-	Stage   string        // "read", "prepare", "grade"
-	Done    int           // submissions read, or distinct gradings done
-	Total   int           // the value of Done at the end of this phase
-	Reused  int           // gradings that were already done
-	Left    time.Duration // the estimated remaining time; 0 if unknown
-	Student string        // the student whose submission is being read, or was just graded
-	Verdict Verdict       // the verdict of the grading that just finished
+	Stage   string          // "read", "prepare", "grade"
+	Done    int             // submissions read, or distinct gradings done
+	Total   int             // the value of Done at the end of this phase
+	Reused  int             // gradings that were already done
+	Left    time.Duration   // the estimated remaining time; 0 if unknown
+	Student string          // the student whose submission is being read, or was just graded
+	Verdict verdict.Verdict // the verdict of the grading that just finished
 }
 
 // Summary is the outcome of a batch.
 type Summary struct {
-	Students    int             `json:"students"`
-	Distinct    int             `json:"distinct"`            // distinct submissions; identical ones are graded once
-	Reused      int             `json:"reused"`              // gradings that were already done
-	Graded      int             `json:"graded"`              // gradings done now
-	Kept        int             `json:"kept,omitempty"`      // students who are only in earlier batches
-	OtherShards int             `json:"elsewhere,omitempty"` // students without a result, left to other shards
-	Verdicts    map[Verdict]int `json:"verdicts"`            // students by verdict
-	Changes     []Change        `json:"changes,omitempty"`   // grades that a regrade changes
-	Preview     bool            `json:"preview,omitempty"`   // whether Changes were only previewed, not applied
+	Students    int                     `json:"students"`
+	Distinct    int                     `json:"distinct"`            // distinct submissions; identical ones are graded once
+	Reused      int                     `json:"reused"`              // gradings that were already done
+	Graded      int                     `json:"graded"`              // gradings done now
+	Kept        int                     `json:"kept,omitempty"`      // students who are only in earlier batches
+	OtherShards int                     `json:"elsewhere,omitempty"` // students without a result, left to other shards
+	Verdicts    map[verdict.Verdict]int `json:"verdicts"`            // students by verdict
+	Changes     []Change                `json:"changes,omitempty"`   // grades that a regrade changes
+	Preview     bool                    `json:"preview,omitempty"`   // whether Changes were only previewed, not applied
 }
 
 // Run adds the class to the results folder, and grades the submissions that have no stored result (Record) yet. If it
@@ -112,7 +113,7 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 		defer store.endPreview()
 	}
 
-	b := &batchRun{o: &o, submissions: make(map[string]*Rejection)}
+	b := &batchRun{o: &o, submissions: make(map[string]*verdict.Rejection)}
 	if err := b.openResults(); err != nil {
 		return nil, err
 	}
@@ -158,10 +159,10 @@ type batchRun struct {
 	keepResults bool        // whether the folder keeps its existing results and settings
 	goErr       error       // the reason why this machine has no usable Go, or nil
 
-	old, updated *folder               // the folder before and after this batch
-	entry        ledger.Entry          // the ledger entry that this batch adds
-	submissions  map[string]*Rejection // this batch's submissions by hash; nil for a readable submission
-	downloads    intake.DownloadReader // has a download open while the input is read
+	old, updated *folder                       // the folder before and after this batch
+	entry        ledger.Entry                  // the ledger entry that this batch adds
+	submissions  map[string]*verdict.Rejection // this batch's submissions by hash; nil for a readable submission
+	downloads    intake.DownloadReader         // has a download open while the input is read
 
 	mu           sync.Mutex // guards `done`, `graded`, and the calls of Options.Progress during grading
 	begin        time.Time  // when grading started, for Progress.Left
@@ -266,7 +267,7 @@ func (b *batchRun) neededGradings() []*grading {
 			}
 		}
 		if len(s.Attempts) == 0 {
-			hash := rejectionHash(s.ID, Nothing)
+			hash := rejectionHash(s.ID, verdict.Nothing)
 			students[hash] = s.ID
 			b.submissions[hash] = nothingSubmitted()
 		}
@@ -329,7 +330,7 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 			// new key.
 			rejectedBefore := kept != nil && kept.Result == nil && kept.Key != g.key
 			if rejection == nil && rejectedBefore {
-				rejection = &Rejection{Verdict: kept.Verdict, Reason: kept.Reason, Advice: kept.Advice}
+				rejection = &verdict.Rejection{Verdict: kept.Verdict, Reason: kept.Reason, Advice: kept.Advice}
 			}
 			if rejection != nil {
 				record := newRecord(spec, g.submission)
@@ -505,7 +506,7 @@ func (b *batchRun) saveAndSummarize(graded []*grading, before *pastBook) (*Summa
 
 // Count summarizes a results folder.
 func Count(store *Store, m *Manifest) *Summary {
-	s := &Summary{Students: len(m.Entries), Verdicts: make(map[Verdict]int)}
+	s := &Summary{Students: len(m.Entries), Verdicts: make(map[verdict.Verdict]int)}
 	keys := make(map[string]bool)
 	for _, e := range m.Entries {
 		keys[e.Key] = true

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // addInput reads and stores the submissions, and fills in the command's ledger entry, b.entry. It sets b.updated to
@@ -141,11 +142,11 @@ func (b *batchRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
 
 // storeAttempt records the outcome of reading an attempt and sets a.Submission. If err is nil, it stores the files in
 // the results folder. Otherwise it adds a rejection to b.submissions.
-func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) error {
+func (b *batchRun) storeAttempt(a *ledger.Attempt, files *intake.Files, err error) error {
 	if err == nil {
 		// If an earlier upload of this student could not be opened, these files may be a readable copy of it. Remember
 		// the earlier hash, so that the two can be recognized as one attempt.
-		if hash := rejectionHash(a.ID, Unreadable); b.old.recordKeys[hash] != nil {
+		if hash := rejectionHash(a.ID, verdict.Unreadable); b.old.recordKeys[hash] != nil {
 			a.Unreadable = hash
 		}
 		a.Submission = files.Hash()
@@ -158,13 +159,13 @@ func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) erro
 		return b.o.Store.PutSubmission(a.Submission, files.Zip())
 	}
 
-	var rejection *Rejection
+	var rejection *verdict.Rejection
 	if !errors.As(err, &rejection) {
 		// The student is not at fault: the machine failed, or the roster has a wrong path. Leave this student ungraded
 		// and continue with the others.
 		b.notify(i18n.Sprintf("The submission of %s can't be read: %v", "无法读取 %s 的提交：%v", a.ID, err))
 		a.Failed = true
-		rejection = &Rejection{Verdict: Ungraded, Reason: i18n.Message(err), Advice: i18n.New(
+		rejection = &verdict.Rejection{Verdict: verdict.Ungraded, Reason: i18n.Message(err), Advice: i18n.New(
 			"Fix the roster or the folder, and run the batch again.",
 			"请修正名单或文件夹，然后重新运行。")}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // This file handles submissions that are Git clones. A student can push after submitting, so the checked-out files may
@@ -83,10 +84,10 @@ func (b *batchRun) dataFilesOf(a *ledger.Attempt) []string {
 func (b *batchRun) readCommits(ctx context.Context, repo string, clone ledger.Attempt,
 	commits []string) ([]ledger.Attempt, error) {
 	var all []ledger.Attempt
-	var previous *Files
+	var previous *intake.Files
 	for _, commit := range commits {
-		files, err := ReadCommit(ctx, repo, commit, "")
-		if err != nil && !errors.As(err, new(*Rejection)) {
+		files, err := intake.ReadCommit(ctx, repo, commit, "")
+		if err != nil && !errors.As(err, new(*verdict.Rejection)) {
 			continue // checkClones reports the missing commit later
 		}
 

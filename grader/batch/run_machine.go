@@ -17,6 +17,8 @@ package batch
 
 import (
 	"context"
+
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // Attempt grades a job in a new process. The given command must start a program that calls Serve. If the grading fails
@@ -33,7 +35,7 @@ func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
 			return nil, err
 		}
 		// A slow grading has used up its time. A second one could exceed the caller's own limit, such as Gradescope's.
-		wasSlow := rec.Verdict == TooSlow || rec.Verdict == SlowBuild
+		wasSlow := rec.Verdict == verdict.TooSlow || rec.Verdict == verdict.SlowBuild
 		if !rec.MachineDependent || wasSlow || try == 2 {
 			return r, nil
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // descendants returns the IDs of all processes below the given one.
@@ -63,8 +64,8 @@ func TestKilledLinker(t *testing.T) {
 
 	for _, step := range []struct {
 		kills int
-		want  Verdict
-	}{{2, Ungraded}, {1, Graded}} {
+		want  verdict.Verdict
+	}{{2, verdict.Ungraded}, {1, verdict.Graded}} {
 		ctx, stop := context.WithCancel(t.Context())
 		kills := make(chan int, 1)
 		go func() { kills <- killLinkers(ctx, t.Name(), step.kills) }()
@@ -87,9 +88,9 @@ func TestAttemptRepeatsAFailedGradingUnlessItWasSlow(t *testing.T) {
 	j := &Job{Submission: strings.Repeat("0", 64), Spec: Spec{Lab: "raft", Seed: 1, Limits: DefaultLimits()}}
 	j.Key = j.Spec.Key(j.Submission)
 
-	for verdict, want := range map[Verdict]int{Ungraded: 2, TooSlow: 1, SlowBuild: 1} {
+	for v, want := range map[verdict.Verdict]int{verdict.Ungraded: 2, verdict.TooSlow: 1, verdict.SlowBuild: 1} {
 		var reply bytes.Buffer
-		if err := writeFrame(&reply, failureReply(j, verdict, i18n.Verbatim("a reason"))); err != nil {
+		if err := writeFrame(&reply, failureReply(j, v, i18n.Verbatim("a reason"))); err != nil {
 			t.Fatal(err)
 		}
 		dir := t.TempDir()
@@ -101,7 +102,7 @@ func TestAttemptRepeatsAFailedGradingUnlessItWasSlow(t *testing.T) {
 			t.Fatal(err)
 		}
 		if tries, err := os.ReadFile(filepath.Join(dir, "tries")); err != nil || len(tries) != want {
-			t.Errorf("%s: %d tries, expected %d (%v)", verdict, len(tries), want, err)
+			t.Errorf("%s: %d tries, expected %d (%v)", v, len(tries), want, err)
 		}
 	}
 }

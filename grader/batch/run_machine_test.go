@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // An ending fills in the record of a fake grading. It is also an Executor that ends every grading in this way.
@@ -70,7 +71,7 @@ func newMachineCase(t *testing.T) *machineCase {
 
 // run runs a batch whose gradings have the given ending. It checks Ada's verdict afterwards, and that unresolved.txt
 // has one entry that contains the text `listed`, or no entry if that text is "".
-func (c *machineCase) run(regrade Regrade, e ending, want Verdict, listed string) (*Summary, *Grade) {
+func (c *machineCase) run(regrade Regrade, e ending, want verdict.Verdict, listed string) (*Summary, *Grade) {
 	c.Helper()
 	c.o.Regrade, c.o.Executor = regrade, e
 	s, err := Run(c.Context(), c.o)
@@ -92,18 +93,18 @@ func (c *machineCase) run(regrade Regrade, e ending, want Verdict, listed string
 // A verdict that depends on the machine is listed, and stays until a regrade with the same settings repeats it. That
 // includes the verdicts that earlier releases stored.
 func TestMachineDependentVerdictIsRepeated(t *testing.T) {
-	released := func(v Verdict, reason string) ending {
-		return func(r *Record) { r.reject(&Rejection{Verdict: v, Reason: i18n.Verbatim(reason)}) }
+	released := func(v verdict.Verdict, reason string) ending {
+		return func(r *Record) { r.reject(&verdict.Rejection{Verdict: v, Reason: i18n.Verbatim(reason)}) }
 	}
 	for _, test := range []struct {
 		name    string
 		first   ending
-		verdict Verdict
+		verdict verdict.Verdict
 	}{
-		{"slow build", reachesLimit, SlowBuild},
-		{"compiler gave up", buildFails(submission.Compile, context.Canceled, "out of memory"), NoBuild},
-		{"released killed linker", released(NoBuild, "the Go compiler gave up on this code: signal: killed"), NoBuild},
-		{"released out of memory", released(OutOfSpace, ""), OutOfSpace},
+		{"slow build", reachesLimit, verdict.SlowBuild},
+		{"compiler gave up", buildFails(submission.Compile, context.Canceled, "out of memory"), verdict.NoBuild},
+		{"released killed linker", released(verdict.NoBuild, "the Go compiler gave up on this code: signal: killed"), verdict.NoBuild},
+		{"released out of memory", released(verdict.OutOfSpace, ""), verdict.OutOfSpace},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			const listed = "can depend on the machine: ada"
@@ -114,9 +115,9 @@ func TestMachineDependentVerdictIsRepeated(t *testing.T) {
 
 			for _, step := range []struct {
 				regrade Regrade
-				verdict Verdict
+				verdict verdict.Verdict
 				listed  string
-			}{{PreviewRegrade, test.verdict, listed}, {AcceptRegrade, Graded, ""}} {
+			}{{PreviewRegrade, test.verdict, listed}, {AcceptRegrade, verdict.Graded, ""}} {
 				s, _ := c.run(step.regrade, c.passes, step.verdict, step.listed)
 				if s.Verdicts[step.verdict] != 1 {
 					t.Errorf("--regrade=%s: Verdicts = %v, want one %q", step.regrade, s.Verdicts, step.verdict)
@@ -138,32 +139,32 @@ func TestMachineDependentVerdictIsRepeated(t *testing.T) {
 
 func TestMachineDependentVerdictCanBeConfirmed(t *testing.T) {
 	c := newMachineCase(t)
-	c.run(KeepResults, reachesLimit, SlowBuild, "--confirm")
+	c.run(KeepResults, reachesLimit, verdict.SlowBuild, "--confirm")
 	c.o.Course.Confirm = []string{"ada"}
-	c.run(KeepResults, c.passes, SlowBuild, "")
+	c.run(KeepResults, c.passes, verdict.SlowBuild, "")
 }
 
 // An ordinary compile error is the same on every machine, so it is neither listed nor repeated.
 func TestCompileErrorIsSettled(t *testing.T) {
 	c := newMachineCase(t)
-	c.run(KeepResults, buildFails(submission.Compile, nil, "undefined: x"), NoBuild, "")
-	c.run(AcceptRegrade, c.passes, NoBuild, "")
+	c.run(KeepResults, buildFails(submission.Compile, nil, "undefined: x"), verdict.NoBuild, "")
+	c.run(AcceptRegrade, c.passes, verdict.NoBuild, "")
 }
 
 func TestMachineDependentVerdictKeepsTestResults(t *testing.T) {
 	c := newMachineCase(t)
-	c.run(KeepResults, c.passes, Graded, "")
+	c.run(KeepResults, c.passes, verdict.Graded, "")
 	c.o.Course.Seeds.Count++
-	c.run(AcceptRegrade, reachesLimit, Graded, "keeps its earlier result")
-	c.run(AcceptRegrade, c.passes, Graded, "")
+	c.run(AcceptRegrade, reachesLimit, verdict.Graded, "keeps its earlier result")
+	c.run(AcceptRegrade, c.passes, verdict.Graded, "")
 }
 
 // A merge prefers a completed grading to a verdict that depends on the machine, whichever folder has it.
 func TestMergePrefersCompletedGrading(t *testing.T) {
 	good, bad := newMachineCase(t), newMachineCase(t)
 	bad.o.Class = good.o.Class
-	good.run(KeepResults, good.passes, Graded, "")
-	bad.run(KeepResults, reachesLimit, SlowBuild, "ada")
+	good.run(KeepResults, good.passes, verdict.Graded, "")
+	bad.run(KeepResults, reachesLimit, verdict.SlowBuild, "ada")
 
 	a, b := good.o.Store.Dir(), bad.o.Store.Dir()
 	for _, dirs := range [][]string{{a, b}, {b, a}} {
@@ -171,7 +172,7 @@ func TestMergePrefersCompletedGrading(t *testing.T) {
 		if _, err := Merge(store, dirs); err != nil {
 			t.Fatal(err)
 		}
-		if book, err := MakeGradeBook(store, good.o.Course, good.o.Lab); err != nil || book.Students[0].Verdict != Graded {
+		if book, err := MakeGradeBook(store, good.o.Course, good.o.Lab); err != nil || book.Students[0].Verdict != verdict.Graded {
 			t.Errorf("%+v, %v", book, err)
 		}
 	}
@@ -181,25 +182,25 @@ func TestMergePrefersCompletedGrading(t *testing.T) {
 // batch tries again.
 func TestMachineFailureIsNotGraded(t *testing.T) {
 	c := newMachineCase(t)
-	c.run(KeepResults, machineFails, Ungraded, "ada (the disk is full)")
+	c.run(KeepResults, machineFails, verdict.Ungraded, "ada (the disk is full)")
 	feedback, err := os.ReadFile(filepath.Join(c.o.Store.Dir(), "students", "ada", "feedback.txt"))
 	if err != nil || !strings.Contains(string(feedback), "not graded: the disk is full") {
 		t.Errorf("the feedback is %q, %v", feedback, err)
 	}
-	c.run(KeepResults, c.passes, Graded, "")
+	c.run(KeepResults, c.passes, verdict.Graded, "")
 }
 
 // The instructor can settle a submission that no machine manages to grade.
 func TestPointsSettleAnUngradedSubmission(t *testing.T) {
 	c := newMachineCase(t)
-	c.run(KeepResults, machineFails, Ungraded, "set the student's points")
+	c.run(KeepResults, machineFails, verdict.Ungraded, "set the student's points")
 
 	course, err := ParseCourse("grade.toml", []byte("[students.ada]\npoints = 3\nreason = \"read by hand\"\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.o.Course = course
-	if _, g := c.run(KeepResults, machineFails, Crashed, ""); g.Final != 3 {
+	if _, g := c.run(KeepResults, machineFails, verdict.Crashed, ""); g.Final != 3 {
 		t.Errorf("%g points", g.Final)
 	}
 }

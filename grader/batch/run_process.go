@@ -28,6 +28,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/confine"
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/similar"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
@@ -130,7 +131,7 @@ func Serve(ctx context.Context, r io.Reader, w io.Writer) error {
 // run grades the job in this process. It returns an error if the job is damaged or was made for another version of the
 // grader or of Go. Failures of the build or the tests become the record's verdict.
 func (j *Job) run(ctx context.Context) (*Reply, error) {
-	files, err := Unpack("zip", j.Zip)
+	files, err := intake.Unpack("zip", j.Zip)
 	if err != nil {
 		return nil, fmt.Errorf("the job's submission: %w", err)
 	}
@@ -149,7 +150,7 @@ func (j *Job) run(ctx context.Context) (*Reply, error) {
 	rec := newRecord(&j.Spec, j.Submission)
 	res, err := j.grade(ctx, lab, files, reply, rec)
 	rec.setOutcome(res, err)
-	if rejection := intake.CheckUnpacked(files); rejection != nil && rec.Verdict == Nothing {
+	if rejection := intake.CheckUnpacked(files); rejection != nil && rec.Verdict == verdict.Nothing {
 		rec = newRecord(&j.Spec, j.Submission).reject(rejection) // the build can only say that it found no code
 	}
 	if res != nil && res.Go != j.Spec.Go {
@@ -161,7 +162,9 @@ func (j *Job) run(ctx context.Context) (*Reply, error) {
 
 // grade builds and tests the submission and explains its failures. It also stores the data for the HTML replays in
 // `reply`. It lists the student's functions in `rec`.
-func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *Reply, rec *Record) (*grader.Result, error) {
+func (j *Job) grade(
+	ctx context.Context, lab *grader.Lab, files *intake.Files, reply *Reply, rec *Record,
+) (*grader.Result, error) {
 	spec := grader.Spec{
 		Parts: j.Spec.Parts, Seed: j.Spec.Seed, Seeds: j.Spec.Seeds, Fuel: j.Spec.Limits.Work, FailFast: true,
 	}
@@ -256,7 +259,7 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 
 	tmp, err := os.MkdirTemp("", "raftlab-batch-")
 	if err != nil {
-		return failureReply(j, Ungraded, i18n.Sprintf(
+		return failureReply(j, verdict.Ungraded, i18n.Sprintf(
 			"can't create a temporary folder: %s",
 			"无法创建临时文件夹：%s", err.Error())), nil
 	}
@@ -264,7 +267,7 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 
 	var in, out bytes.Buffer
 	if err := writeFrame(&in, request{j, j.interpretedTest}); err != nil {
-		return failureReply(j, Ungraded, i18n.Verbatim(err.Error())), nil
+		return failureReply(j, verdict.Ungraded, i18n.Verbatim(err.Error())), nil
 	}
 
 	errs := &prefixWriter{max: 16 << 10}
@@ -313,16 +316,16 @@ func (r *Reply) Check(key string) (*Record, error) {
 // Abandon returns the reply for a job that can't be completed. Its verdict is Ungraded, so the student does not get 0
 // points, and the next batch tries again.
 func (j *Job) Abandon(reason, advice i18n.Text) *Reply {
-	return j.reject(&Rejection{Verdict: Ungraded, Reason: reason, Advice: advice})
+	return j.reject(&verdict.Rejection{Verdict: verdict.Ungraded, Reason: reason, Advice: advice})
 }
 
 // failureReply returns the reply for a grading process that died or could not start.
-func failureReply(j *Job, v Verdict, reason i18n.Text) *Reply {
-	return j.reject(&Rejection{Verdict: v, Reason: reason})
+func failureReply(j *Job, v verdict.Verdict, reason i18n.Text) *Reply {
+	return j.reject(&verdict.Rejection{Verdict: v, Reason: reason})
 }
 
 // reject returns the reply for a job that ended without a result, which may be the machine's fault.
-func (j *Job) reject(why *Rejection) *Reply {
+func (j *Job) reject(why *verdict.Rejection) *Reply {
 	rec := newRecord(&j.Spec, j.Submission).reject(why)
 	rec.MachineDependent = true
 	return &Reply{Record: rec.JSON()}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // strictGrader is a fake Executor that returns each submission's earlier result, but with the last test failed.
@@ -34,9 +35,9 @@ func (g *strictGrader) Grade(_ context.Context, keys []string, job func(string) 
 		was := g.results[j.Submission]
 		switch {
 		case j.Submission == g.ungraded:
-			r.Verdict, r.Reason = Ungraded, i18n.Verbatim("the disk is full")
+			r.Verdict, r.Reason = verdict.Ungraded, i18n.Verbatim("the disk is full")
 		case was == nil:
-			r.Verdict = NoBuild
+			r.Verdict = verdict.NoBuild
 		case was.Result == nil:
 			r.Verdict = was.Verdict
 			r.Reason = was.Reason
@@ -48,7 +49,7 @@ func (g *strictGrader) Grade(_ context.Context, keys []string, job func(string) 
 			test := &last.Tests[len(last.Tests)-1]
 			test.Status = grader.Failed
 			test.Points = 0
-			r.Verdict = Graded
+			r.Verdict = verdict.Graded
 			r.Result = &res
 		}
 		if err := done(key, &Reply{Record: r.JSON()}); err != nil {

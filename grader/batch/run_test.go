@@ -17,6 +17,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -158,8 +159,8 @@ func TestBatch(t *testing.T) {
 		t.Errorf("the first run (-want +got):\n%s", d)
 	}
 
-	want := map[string]Verdict{
-		"ann": Graded, "bob": Graded, "cy": Refused, "di": NoBuild, "ed": Graded, "flo": Nothing, "gus": Unreadable, "hal": Nothing, "ida": Ungraded,
+	want := map[string]verdict.Verdict{
+		"ann": verdict.Graded, "bob": verdict.Graded, "cy": verdict.Refused, "di": verdict.NoBuild, "ed": verdict.Graded, "flo": verdict.Nothing, "gus": verdict.Unreadable, "hal": verdict.Nothing, "ida": verdict.Ungraded,
 	}
 	book, err := Report(o.Store, o.Course, o.Lab, time.Now(), export.Formats())
 	if err != nil {
@@ -172,7 +173,7 @@ func TestBatch(t *testing.T) {
 		if full := g.Points == g.Max; full != (g.ID == "ann" || g.ID == "bob") || g.Max == 0 {
 			t.Errorf("%s has %g of %g points", g.ID, g.Points, g.Max)
 		}
-		if g.Verdict != Graded && g.Reason.IsZero() {
+		if g.Verdict != verdict.Graded && g.Reason.IsZero() {
 			t.Errorf("%s has no reason", g.ID)
 		}
 	}
@@ -244,7 +245,7 @@ func TestBatch(t *testing.T) {
 	// Verify a stored result, first unchanged and then after tampering with it.
 	for name := range first {
 		r := o.Store.Record(strings.TrimSuffix(name, ".json"))
-		if r.Verdict != Graded || r.Result.Status != "passed" {
+		if r.Verdict != verdict.Graded || r.Result.Status != "passed" {
 			continue
 		}
 		files, err := o.Store.Submission(r.Submission)
@@ -312,7 +313,7 @@ func TestStoreSweepsOldLeftovers(t *testing.T) {
 
 func FuzzParseRecord(f *testing.F) {
 	s := Spec{Grader: "v1", Limits: DefaultLimits()}
-	f.Add(newRecord(&s, "x").reject(&Rejection{Verdict: TooBig, Reason: i18n.Verbatim("large")}).JSON())
+	f.Add(newRecord(&s, "x").reject(&verdict.Rejection{Verdict: verdict.TooBig, Reason: i18n.Verbatim("large")}).JSON())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		r, err := ParseRecord(b)
 		if err == nil && r.Key != r.Spec.Key(r.Submission) {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // unusedCopies lists what an erasure deletes from a course's results folder.
@@ -38,7 +39,7 @@ func (s *semesterRun) findUnusedCopies() (*unusedCopies, error) {
 		if !e.IsDir() || semester.CheckLabResults(dir) != nil {
 			continue
 		}
-		var inUse map[string]*Rejection
+		var inUse map[string]*verdict.Rejection
 		for _, l := range s.startedLabs() {
 			if isSameFile(l.store.dir, dir) { // the names may differ in case
 				inUse = l.batch.submissions
@@ -68,7 +69,7 @@ func (s *semesterRun) findUnusedCopies() (*unusedCopies, error) {
 }
 
 // addLab adds the files in one lab's results that belong to none of the submissions in use.
-func (c *unusedCopies) addLab(results *Store, inUse map[string]*Rejection) error {
+func (c *unusedCopies) addLab(results *Store, inUse map[string]*verdict.Rejection) error {
 	c.labDirs = append(c.labDirs, results.dir)
 	submissionOf := make(map[string]string) // by the key of a grading
 

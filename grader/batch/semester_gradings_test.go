@@ -15,7 +15,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // storedGradings returns the paths of the stored files of one kind in a lab, relative to the course.
@@ -204,7 +206,7 @@ func (brokenExecutor) Grade(_ context.Context, keys []string, job func(string) (
 		if err != nil {
 			return err
 		}
-		record := newRecord(&j.Spec, j.Submission).reject(&Rejection{Verdict: Ungraded})
+		record := newRecord(&j.Spec, j.Submission).reject(&verdict.Rejection{Verdict: verdict.Ungraded})
 		if err := done(key, &Reply{Record: record.JSON()}); err != nil {
 			return err
 		}
@@ -297,7 +299,7 @@ func TestCourseErasesItsCopiesInTheResults(t *testing.T) {
 	c.grade(gradeNothing)
 	hashesOf := func(student string) (all []string) {
 		for _, lab := range []string{"lab1", "final"} {
-			files, err := ReadSubmission(filepath.Join(c.dir, lab, "week1", student))
+			files, err := intake.ReadSubmission(filepath.Join(c.dir, lab, "week1", student))
 			if err != nil {
 				t.Fatal(err)
 			}

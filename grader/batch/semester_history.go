@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -41,7 +42,7 @@ type studentHistory struct {
 func (h *history) gradings() map[string]string {
 	keys := make(map[string]string)
 	for _, id := range slices.Sorted(maps.Keys(h.Students)) {
-		if g := h.Students[id].Grade; g != nil && g.Verdict == Graded {
+		if g := h.Students[id].Grade; g != nil && g.Verdict == verdict.Graded {
 			keys[g.Submission] = g.Key
 		}
 	}
@@ -96,7 +97,7 @@ func (h *history) reviewStates(b *GradeBook, regraded bool) map[string]reviewSta
 		states[id] = entry.Review
 	}
 	for _, g := range b.Students {
-		if was := h.Students[g.ID].Grade; was != nil && g.Verdict != Ungraded {
+		if was := h.Students[g.ID].Grade; was != nil && g.Verdict != verdict.Ungraded {
 			states[g.ID] = states[g.ID].acceptReduction(was, g, regraded)
 		}
 	}
@@ -144,7 +145,7 @@ func (l *labRun) recordGrades(b *GradeBook) {
 	h := l.history
 	now := make(map[string]*recordedGrade)
 	for _, g := range b.Students {
-		if g.Verdict == Ungraded {
+		if g.Verdict == verdict.Ungraded {
 			l.outcome.Ungraded = append(l.outcome.Ungraded, g.ID)
 		} else {
 			now[g.ID] = b.recordOf(g)

@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A labRun is the state of one lab during RunSemester.
@@ -185,7 +186,7 @@ func (l *labRun) openResults() (err error) {
 
 	o.Store = l.store
 	empty := &folder{store: l.store, recordKeys: make(map[string][]string), hasCodeCache: make(map[string]bool)}
-	l.batch = &batchRun{o: &o, lab: o.Lab, old: empty, submissions: make(map[string]*Rejection)}
+	l.batch = &batchRun{o: &o, lab: o.Lab, old: empty, submissions: make(map[string]*verdict.Rejection)}
 	return nil
 }
 
@@ -405,7 +406,7 @@ func (l *labRun) gradeSubmissions(ctx context.Context) (err error) {
 			return err
 		}
 		needed = slices.DeleteFunc(b.neededGradings(), func(g *grading) bool {
-			return l.keys[g.submission] != "" || g.submission == rejectionHash(g.student, Nothing)
+			return l.keys[g.submission] != "" || g.submission == rejectionHash(g.student, verdict.Nothing)
 		})
 	}
 
@@ -513,7 +514,7 @@ func (l *labRun) report(done func(lab string, book *GradeBook, s *Summary)) erro
 	l.semester.roster.spendFreeDays(l.files.Name, book)
 
 	summary := &Summary{Students: len(book.Students), Distinct: len(l.keys), Reused: b.reused,
-		Graded: b.graded, Verdicts: make(map[Verdict]int), Changes: book.Changes}
+		Graded: b.graded, Verdicts: make(map[verdict.Verdict]int), Changes: book.Changes}
 	for _, g := range book.Students {
 		summary.Verdicts[g.Verdict]++
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A courseRoster is the roster of a course during a run.
@@ -146,7 +147,7 @@ func (r *courseRoster) spendFreeDays(lab string, b *GradeBook) {
 	used := make(map[*roster.Student]int)
 	unsettled := make(map[*roster.Student]bool)
 	for _, g := range b.Students {
-		unsettled[g.student] = g.Verdict == Ungraded || (g.inDoubt && b.folder.course.hasLatePenalty())
+		unsettled[g.student] = g.Verdict == verdict.Ungraded || (g.inDoubt && b.folder.course.hasLatePenalty())
 		used[g.student] = g.freeDaysUsed
 	}
 	for i := range r.list.Rows {
@@ -181,7 +182,7 @@ func (r *courseRoster) gradesIn(b *GradeBook) map[string]float64 {
 
 	points := make(map[string]float64)
 	for _, s := range r.class.Students {
-		if g := grades[b.folder.StudentOf(&s.Ref)]; g != nil && g.Verdict != Ungraded {
+		if g := grades[b.folder.StudentOf(&s.Ref)]; g != nil && g.Verdict != verdict.Ungraded {
 			points[s.ID] = g.Final
 		}
 	}

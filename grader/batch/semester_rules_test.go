@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A testCourse is a course folder with the students Ada and Bob. Bob is two days late in lab1, and one day in lab2.
@@ -588,7 +589,7 @@ func TestCourseAsksAboutAVerdictOfOneMachineUntilARegrade(t *testing.T) {
 	c.edit(map[string]string{"lab1/week2/ada/lab/raft/raft.go": "+++-", "lab1/week2/times.csv": "student,submitted\nada,2026-10-01 12:00\n"})
 	c.grade()
 	c.edit(map[string]string{"lab1/week2/ada/lab/raft/raft.go": "++--"})
-	c.grade(weakMachine{Verdict: TooSlow}.use)
+	c.grade(weakMachine{Verdict: verdict.TooSlow}.use)
 	o := c.grade(gradeNothing)
 	c.expectTable(o, "ada,0,100,100,2", "bob,100,90,190,0")
 	c.expectQuestion(o, "can depend on the machine")
@@ -599,14 +600,14 @@ func TestCourseAsksAboutAVerdictOfOneMachineUntilARegrade(t *testing.T) {
 
 func TestCourseRepeatsAFailedGrading(t *testing.T) {
 	c := newTestCourse(t)
-	c.expectTable(c.grade(weakMachine{Verdict: Ungraded}.use), "ada,,,,2", "bob,,,,2")
+	c.expectTable(c.grade(weakMachine{Verdict: verdict.Ungraded}.use), "ada,,,,2", "bob,,,,2")
 	c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
 }
 
 func TestCourseGivesTheAdviceOfAFailedBuild(t *testing.T) {
 	c := newTestCourse(t)
 	c.edit(map[string]string{"lab2/grade.toml": ">>feedback.lang = 'zh'"})
-	o := c.grade(weakMachine{Verdict: Ungraded, Problems: make([]submission.Problem, 1),
+	o := c.grade(weakMachine{Verdict: verdict.Ungraded, Problems: make([]submission.Problem, 1),
 		Reason: i18n.New("a module is missing", "缺少模块"), Advice: i18n.New("Download it", "请下载")}.use)
 	c.expectQuestion(o, "a module is missing. Download it")
 	c.expectQuestion(o, "缺少模块。请下载")

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
@@ -280,7 +281,7 @@ var codeOf = regexp.MustCompile(`<(.*?\.zip)>`)
 // expand replaces the abbreviations in a text. It also replaces each <NAME.zip> with the attempt ID of that archive.
 func (p *historyRunner) expand(text string) string {
 	return codeOf.ReplaceAllStringFunc(abbreviations.Replace(text), func(name string) string {
-		files, err := ReadSubmission(p.path(strings.Trim(name, "<>")))
+		files, err := intake.ReadSubmission(p.path(strings.Trim(name, "<>")))
 		if err != nil {
 			p.Fatal(err)
 		}

@@ -27,6 +27,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 var semesters = flag.Int("semesters", 6, "play this many random semesters; with -short, only one")
@@ -55,21 +56,21 @@ func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*J
 		if err != nil {
 			return err
 		}
-		files, err := Unpack("zip", j.Zip)
+		files, err := intake.Unpack("zip", j.Zip)
 		if err != nil {
 			return err
 		}
 
 		r := newRecord(&j.Spec, j.Submission)
-		r.Verdict = Graded
+		r.Verdict = verdict.Graded
 		r.Result = &grader.Result{Parts: []grader.PartResult{{Name: "a"}, {Name: "b"}}}
 		code := intake.Contents(files, "lab/raft/raft.go")
 		if code == nil {
-			r.Verdict = Nothing
+			r.Verdict = verdict.Nothing
 			r.Result = nil
 		}
 		if j.Spec.Folder == "elsewhere" {
-			r.Verdict = Ungraded
+			r.Verdict = verdict.Ungraded
 			r.Result = nil
 			r.Unrecognized = true
 			code = nil
@@ -83,7 +84,7 @@ func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*J
 				t.Points = 0
 				t.Failure = &grader.Failure{Kind: kind}
 			} else if mark != '+' {
-				r.Verdict = NoBuild
+				r.Verdict = verdict.NoBuild
 				r.Result = nil
 				break
 			}

@@ -21,6 +21,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/confine"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
@@ -231,7 +232,7 @@ func (s *Store) Put(key string, r *Reply) error {
 		}
 	}
 
-	if r.Usage != (ResourceUsage{}) {
+	if r.Usage != (confine.ResourceUsage{}) {
 		b, err := json.Marshal(r.Usage)
 		if err == nil {
 			err = disk.Write(s.path("costs", key, ".json"), append(b, '\n'))
@@ -305,7 +306,7 @@ func (s *Store) hasSubmission(hash string) bool {
 }
 
 // Submission returns a stored submission.
-func (s *Store) Submission(hash string) (*Files, error) {
+func (s *Store) Submission(hash string) (*intake.Files, error) {
 	if !isKey(hash) {
 		return nil, fmt.Errorf("%q is not a submission hash", hash)
 	}
@@ -314,7 +315,7 @@ func (s *Store) Submission(hash string) (*Files, error) {
 		return nil, err
 	}
 
-	f, err := Unpack("zip", b)
+	f, err := intake.Unpack("zip", b)
 	if err != nil {
 		return nil, err
 	}

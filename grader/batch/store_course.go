@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/labs"
@@ -90,7 +91,7 @@ func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, err
 
 	version := *c.file
 	if c.Given != "" {
-		if given, err := ReadSubmission(c.Given); err == nil { // Course.givenCode reports the error
+		if given, err := intake.ReadSubmission(c.Given); err == nil { // Course.givenCode reports the error
 			version.Given = given.Hash()
 			if err := s.PutSubmission(version.Given, given.Zip()); err != nil {
 				return nil, err

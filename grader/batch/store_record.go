@@ -14,7 +14,9 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/confine"
 	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/similar"
 	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
@@ -28,7 +30,7 @@ type Record struct {
 	Key        string               `json:"key"`        // Spec.Key(Submission)
 	Submission string               `json:"submission"` // the hash of the submitted files
 	Spec       Spec                 `json:"spec"`
-	Verdict    Verdict              `json:"verdict"`
+	Verdict    verdict.Verdict      `json:"verdict"`
 	Reason     i18n.Text            `json:"reason,omitzero"`
 	Advice     i18n.Text            `json:"advice,omitzero"`
 	Problems   []submission.Problem `json:"problems,omitempty"`
@@ -43,7 +45,7 @@ type Record struct {
 	// limit on time or memory. Without evidence against the code, the verdict is then Ungraded.
 	MachineDependent bool `json:"machineDependent,omitempty"`
 	// Functions describes the functions in the student's code. Those of the lab's main package come first.
-	Functions []Function `json:"functions,omitempty"`
+	Functions []similar.Function `json:"functions,omitempty"`
 }
 
 // Spec contains all inputs of a grading other than the submission.
@@ -64,10 +66,10 @@ type Spec struct {
 	// Modules are the modules that students may import, as path@version.
 	Modules []string `json:"modules,omitempty"`
 	// Folder is the lab's folder inside a submission. If it is "", it is detected.
-	Folder string `json:"folder,omitempty"`
-	Seed   uint64 `json:"seed"`  // the first seed of each test
-	Seeds  int    `json:"seeds"` // runs per test; 0 means each test's default
-	Limits Limits `json:"limits"`
+	Folder string         `json:"folder,omitempty"`
+	Seed   uint64         `json:"seed"`  // the first seed of each test
+	Seeds  int            `json:"seeds"` // runs per test; 0 means each test's default
+	Limits confine.Limits `json:"limits"`
 	// Rules is the version of the rules by which a course file sets points. Later submissions get the version of the
 	// class's first batch, so that a test is worth the same for everyone.
 	Rules int `json:"rules,omitempty"`
@@ -75,7 +77,7 @@ type Spec struct {
 
 // buildLimits returns the limits for compiling. Each compiler process gets a tenth of the grading's CPU time. The
 // limit on wall time is much higher, because the machine may be busy.
-func buildLimits(l Limits) build.Limits {
+func buildLimits(l confine.Limits) build.Limits {
 	cpu := max(time.Duration(l.CPU)*time.Second/10, time.Second)
 	return build.Limits{CPU: cpu, Time: max(20*cpu, time.Minute), Memory: l.Memory}
 }
@@ -97,7 +99,7 @@ func newRecord(spec *Spec, submission string) *Record {
 	return &Record{Format: RecordFormat, Key: spec.Key(submission), Submission: submission, Spec: *spec}
 }
 
-func (r *Record) reject(u *Rejection) *Record {
+func (r *Record) reject(u *verdict.Rejection) *Record {
 	r.Verdict = u.Verdict
 	r.Reason = u.Reason
 	r.Advice = u.Advice
@@ -106,10 +108,10 @@ func (r *Record) reject(u *Rejection) *Record {
 
 // rejectNew is like reject, for a submission that has no verdict yet. A rar file may hold a perfect lab, so it waits for
 // the instructor instead of earning 0 points.
-func (r *Record) rejectNew(u *Rejection) *Record {
+func (r *Record) rejectNew(u *verdict.Rejection) *Record {
 	r.reject(u)
 	if verdict.IsUnsupported(u) {
-		r.Verdict = Ungraded
+		r.Verdict = verdict.Ungraded
 		r.Unrecognized = true
 	}
 	return r
@@ -121,33 +123,33 @@ func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 	switch {
 	case err == nil:
 		res.Timing = grader.Timing{} // a record must not depend on wall time
-		r.Verdict = Graded
+		r.Verdict = verdict.Graded
 		r.Result = res
 	case errors.As(err, &be):
-		r.Verdict = map[submission.Kind]Verdict{
-			submission.Usage:   Nothing,
-			submission.Refused: Refused,
-			submission.Compile: NoBuild,
-			submission.TooSlow: SlowBuild,
+		r.Verdict = map[submission.Kind]verdict.Verdict{
+			submission.Usage:   verdict.Nothing,
+			submission.Refused: verdict.Refused,
+			submission.Compile: verdict.NoBuild,
+			submission.TooSlow: verdict.SlowBuild,
 		}[be.Kind]
 		if r.Verdict == "" || be.Unrecognized {
-			r.Verdict = Ungraded
+			r.Verdict = verdict.Ungraded
 			r.Unrecognized = be.Unrecognized
 			r.Unsupported = be.Kind == submission.Unsupported
 		}
 		// A compile error has a Cause only if the compiler was stopped or gave up, without finding a mistake.
-		gaveUp := r.Verdict == SlowBuild || (r.Verdict == NoBuild && be.Cause != nil)
-		r.MachineDependent = gaveUp || (r.Verdict == Ungraded && !r.Unrecognized)
+		gaveUp := r.Verdict == verdict.SlowBuild || (r.Verdict == verdict.NoBuild && be.Cause != nil)
+		r.MachineDependent = gaveUp || (r.Verdict == verdict.Ungraded && !r.Unrecognized)
 		r.Problems = be.Problems
 		r.More = be.More
 		r.Reason = be.Problems[0].Reason
 		r.Advice = be.Problems[0].Advice
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		r.Verdict = Ungraded
+		r.Verdict = verdict.Ungraded
 		r.Reason = i18n.New("the grading was interrupted", "评分被中断")
 		r.MachineDependent = true
 	default:
-		r.Verdict = Ungraded
+		r.Verdict = verdict.Ungraded
 		r.Reason = i18n.Verbatim(err.Error())
 		r.MachineDependent = true
 	}
@@ -209,7 +211,7 @@ func ParseRecord(b []byte) (*Record, error) {
 		return nil, fmt.Errorf("expected a record of format %d, found %d", RecordFormat, r.Format)
 	case r.Key != r.Spec.Key(r.Submission):
 		return nil, errors.New("the record's key does not match its submission and spec: it was altered, or another grader wrote it")
-	case r.Verdict == "" || (r.Verdict == Graded) != (r.Result != nil):
+	case r.Verdict == "" || (r.Verdict == verdict.Graded) != (r.Result != nil):
 		return nil, fmt.Errorf("a record with the verdict %q must have a result if and only if it is graded", r.Verdict)
 	}
 	if r.Result != nil {
@@ -260,8 +262,8 @@ func (r *Record) certainty() certainty {
 
 // Reply is the answer of the grading process: the Record as JSON, the resources used, and the data for replays.
 type Reply struct {
-	Record []byte        `json:"record"`
-	Usage  ResourceUsage `json:"cost"`
+	Record []byte                `json:"record"`
+	Usage  confine.ResourceUsage `json:"cost"`
 	// Trace is the trace of the failing run that the student should look at first. TraceTest and TraceSeed identify
 	// the run.
 	Trace     []byte            `json:"trace,omitempty"`

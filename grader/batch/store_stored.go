@@ -37,6 +37,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // labOfResults reconstructs a lab's list of tests from grading results, for a results folder that lacks the lab
@@ -112,7 +113,7 @@ func decodeRecord(b []byte) (*Record, error) {
 	if r.Format == 1 {
 		r.Format = RecordFormat
 		if r.Verdict == "nothing there" {
-			r.Verdict = Nothing
+			r.Verdict = verdict.Nothing
 		}
 	}
 	return r, nil
@@ -129,9 +130,9 @@ func (r *Record) dependsOnMachine() bool {
 		return true
 	}
 	switch r.Verdict {
-	case SlowBuild, TooSlow, OutOfSpace, Crashed:
+	case verdict.SlowBuild, verdict.TooSlow, verdict.OutOfSpace, verdict.Crashed:
 		return true
-	case NoBuild:
+	case verdict.NoBuild:
 		return strings.HasPrefix(r.Reason.En, "the Go compiler gave up on this code: ")
 	}
 	return false

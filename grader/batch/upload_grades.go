@@ -25,6 +25,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // Count returns the number of students with the outcome o.
@@ -341,7 +342,7 @@ func (u *uploader) decideGrades(b lmsBook) ([]*lms.Grade, error) {
 	grades := make([]*lms.Grade, len(b.students))
 	for i, s := range b.students {
 		// If the grader itself failed, the student is not at fault, so upload no grade instead of 0.
-		if g := u.grades[s]; g != nil && g.Verdict != Ungraded {
+		if g := u.grades[s]; g != nil && g.Verdict != verdict.Ungraded {
 			// Submitted makes the old grade replaceable. decideZero clears it where necessary.
 			grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: true, Number: s.Numbers[b.System]}
 		}
@@ -446,7 +447,7 @@ func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
 	filled, differs := false, false
 	for i, s := range b.students {
 		change := file.Changes[i]
-		if u.grades[s] == nil || u.grades[s].Verdict == Ungraded {
+		if u.grades[s] == nil || u.grades[s].Verdict == verdict.Ungraded {
 			continue
 		}
 		h := u.histories[s.ID]

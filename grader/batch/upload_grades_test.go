@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 
@@ -31,14 +32,14 @@ func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string
 		if err != nil {
 			return err
 		}
-		f, err := Unpack("zip", j.Zip)
+		f, err := intake.Unpack("zip", j.Zip)
 		if err != nil {
 			return err
 		}
 		code := intake.Contents(f, "lab/raft/raft.go")
 		rec := newRecord(&j.Spec, j.Submission)
 		if bytes.Contains(code, []byte("machine")) {
-			if err := done(key, &Reply{Record: rec.reject(&Rejection{Verdict: Ungraded}).JSON()}); err != nil {
+			if err := done(key, &Reply{Record: rec.reject(&verdict.Rejection{Verdict: verdict.Ungraded}).JSON()}); err != nil {
 				return err
 			}
 			continue
@@ -56,7 +57,7 @@ func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string
 			}
 			res.Parts = append(res.Parts, r)
 		}
-		rec.Verdict = Graded
+		rec.Verdict = verdict.Graded
 		rec.Result = res
 		if err := done(key, &Reply{Record: rec.JSON()}); err != nil {
 			return err

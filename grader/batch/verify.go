@@ -16,6 +16,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
@@ -50,7 +52,7 @@ type Verification struct {
 
 // Verify grades the submission of the stored result r again, with the same seeds and resource limits. It compares the
 // new result with r.
-func Verify(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
+func Verify(ctx context.Context, command []string, r *Record, files *intake.Files, lab *grader.Lab,
 	goRelease string) (*Verification, error) {
 	v := &Verification{}
 	j, err := repeatJob(r, files, lab, goRelease)
@@ -79,7 +81,7 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 	if err != nil {
 		return nil, err
 	}
-	if again.Verdict == Ungraded && !again.Unrecognized {
+	if again.Verdict == verdict.Ungraded && !again.Unrecognized {
 		return nil, fmt.Errorf("%w: %s", grader.ErrEngine, again.Reason.En)
 	}
 
@@ -90,7 +92,7 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 
 // repeatJob returns the job that grades a submission with the settings of the stored result r, but with this grader and
 // the given lab. If goRelease is "", the job keeps the Go release of r.
-func repeatJob(r *Record, files *Files, lab *grader.Lab, goRelease string) (*Job, error) {
+func repeatJob(r *Record, files *intake.Files, lab *grader.Lab, goRelease string) (*Job, error) {
 	spec := r.Spec
 	spec.Grader = Version()
 	spec.Hash = lab.Hash

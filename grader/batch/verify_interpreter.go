@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/intake"
 )
 
 // An InterpretedRun is a failing run that was repeated with wazero's interpreter.
@@ -29,7 +30,7 @@ type InterpretedRun struct {
 //
 // The interpreter is slow, so each run gets its own process, with as much time and memory as a whole submission
 // normally gets.
-func (v *Verification) Interpret(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
+func (v *Verification) Interpret(ctx context.Context, command []string, r *Record, files *intake.Files, lab *grader.Lab,
 	goRelease string) error {
 	job, err := repeatJob(r, files, lab, goRelease)
 	if err != nil {

@@ -8,13 +8,14 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/class/intake"
 )
 
 // An interpreterCase contains the arguments for Verification.Interpret. Its stored grading result (record) has a
 // single run, of the lab's test election/initial.
 type interpreterCase struct {
 	record *Record
-	files  *Files
+	files  *intake.Files
 	lab    *grader.Lab
 }
 
@@ -29,7 +30,7 @@ func newAppeal(t *testing.T, code string) interpreterCase {
 		t.Fatal(err)
 	}
 
-	files, err := ReadSubmission(dir)
+	files, err := intake.ReadSubmission(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
@@ -37,7 +39,7 @@ func gradeExampleBug(t *testing.T) *Record {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := ReadSubmission("../testdata/example-bug")
+	files, err := intake.ReadSubmission("../testdata/example-bug")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -166,7 +168,7 @@ func TestTamperedResultsAreFound(t *testing.T) {
 			p.Points += p.Tests[0].Points
 		}, "persistence: points: the record says"},
 		{"a test that there is not", func(r *Record) { bad(r).Name = "easy" }, "persistence/easy: it is in the record, but not in the new grading"},
-		{"a verdict", func(r *Record) { r.Verdict, r.Result, r.Reason = NoBuild, nil, i18n.Verbatim("x") }, "verdict: the record says does not build, graded again it is graded"},
+		{"a verdict", func(r *Record) { r.Verdict, r.Result, r.Reason = verdict.NoBuild, nil, i18n.Verbatim("x") }, "verdict: the record says does not build, graded again it is graded"},
 	} {
 		altered := cloneRecord(t, r)
 		c.alter(altered)
@@ -186,7 +188,7 @@ func TestTamperedResultsAreFound(t *testing.T) {
 func TestARecordsKeyCoversWhatDecides(t *testing.T) {
 	spec := Spec{Grader: "v1", Go: "go1.26.1", Lab: "raft", Hash: "h", Seed: 1, Limits: DefaultLimits()}
 	r := newRecord(&spec, "s")
-	r.Verdict = Nothing
+	r.Verdict = verdict.Nothing
 	if _, err := ParseRecord(r.JSON()); err != nil {
 		t.Fatal(err)
 	}

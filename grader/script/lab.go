@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 	"github.com/raftlab/raftlab/internal/protocol/history"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // A Lab is a programming assignment with its tests, as returned by Load.
@@ -122,7 +123,7 @@ type Test struct {
 	Link    sim.Link // initial delays and loss rates of the network
 	// Config holds the servers' settings. If Config.Preempt is -1, [Test.ServerConfig] derives the level of goroutine
 	// preemption from the seed.
-	Config ServerConfig
+	Config wire.ServerConfig
 	// TimeLimit limits the virtual time of a run.
 	TimeLimit sim.Time
 	// CourseTest is the name of the MIT test that this test mirrors, or "". MIT's lab numbers change between years, so

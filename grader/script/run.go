@@ -250,12 +250,9 @@ type runner struct {
 	snapshots       *snapshotChecker // nil unless the test has a component
 }
 
-// ServerConfig holds the settings that a test passes to its servers when they boot.
-type ServerConfig = wire.ServerConfig
-
 // ServerConfig returns the servers' configuration for the run with the given seed. The field Preempt controls how much
 // the servers' goroutines are interrupted. If the test leaves it negative, it becomes the seed modulo 3.
-func (t *Test) ServerConfig(seed uint64) ServerConfig {
+func (t *Test) ServerConfig(seed uint64) wire.ServerConfig {
 	c := t.Config
 	if c.Preempt < 0 {
 		c.Preempt = int(seed % 3)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // Generate returns the random scenario for a seed. Each scenario uses only a few kinds of faults, because servers
@@ -26,7 +27,7 @@ func newGenerator(rng *sim.RNG, service script.Service, snapshots bool) *generat
 	g := &generator{rng: rng}
 	g.scenario = &Scenario{
 		Seed: g.rng.Uint64() >> 1, Servers: pick(g, 3, 3, 3, 3, 5, 5, 4, 7),
-		ServerConfig: script.ServerConfig{Preempt: g.intN(3), SnapshotEvery: pick(g, 0, 0, 0, 3, 5, 10)},
+		ServerConfig: wire.ServerConfig{Preempt: g.intN(3), SnapshotEvery: pick(g, 0, 0, 0, 3, 5, 10)},
 		Net:          pick(g, nets...), Service: service,
 	}
 	if !snapshots {

@@ -67,7 +67,7 @@ func TestGeneratedScenariosAreValid(t *testing.T) {
 			Seed    uint64
 			Breaks  check.Property
 			Servers int
-			Config  script.ServerConfig
+			Config  wire.ServerConfig
 			Link    string
 		}
 		want := settings{sc.Seed, check.Agreement, sc.Servers, sc.ServerConfig, sc.Net.String()}

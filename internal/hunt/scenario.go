@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/protocol/tester"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // Scenario describes a run: a cluster, its network, a seed, and actions.
@@ -20,7 +21,7 @@ type Scenario struct {
 	Seed    uint64
 	Servers int
 	Net     sim.Link
-	script.ServerConfig
+	wire.ServerConfig
 	Service  script.Service // the service on top of Raft; zero for plain Raft
 	Clients  int            // number of clients of the service
 	OnlyHarm bool           // some violations are only remarks, and don't fail the run; see script.Lab.OnlyHarm

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // This file keeps track of a student's earlier submissions, for courses in which they can affect the grade.
@@ -49,7 +50,7 @@ type history []attempt
 
 // An outcome is the part of a batch.Record that is needed to compute a grade.
 type outcome struct {
-	Verdict batch.Verdict       `json:"verdict"`
+	Verdict verdict.Verdict     `json:"verdict"`
 	Reason  i18n.Text           `json:"reason,omitzero"`
 	Parts   []grader.PartResult `json:"parts,omitempty"`
 	// Unrecognized is true if the grader could not find the lab's code in the submission. Such an attempt never
@@ -67,7 +68,7 @@ type outcome struct {
 // secret, so the outcome stores each seed as an offset from the first seed.
 func outcomeOf(r *batch.Record) *outcome {
 	o := &outcome{Verdict: r.Verdict, Unrecognized: r.Unrecognized, Tests: testSetID(r.Spec)}
-	if r.Verdict != batch.Ungraded { // the text of a grader error might reveal a seed
+	if r.Verdict != verdict.Ungraded { // the text of a grader error might reveal a seed
 		o.Reason = r.Reason
 	}
 	if r.Result != nil {
@@ -186,7 +187,7 @@ func unpackHistory(b []byte) (h history) {
 
 // anyGraded reports whether tests ran for any of the attempts.
 func (h history) anyGraded() bool {
-	return slices.ContainsFunc(h, func(a attempt) bool { return a.Outcome != nil && a.Outcome.Verdict == batch.Graded })
+	return slices.ContainsFunc(h, func(a attempt) bool { return a.Outcome != nil && a.Outcome.Verdict == verdict.Graded })
 }
 
 // addTo adds the attempts with known outcomes to store, a results folder that contains only the current submission. If
@@ -217,7 +218,7 @@ func (h history) addTo(store *batch.Store, lab *grader.Lab, currentRecord *batch
 		results.Regrade = true
 		log = log.Add(ledger.Entry{Results: &results}, time.Time{})
 	}
-	if currentRecord.Verdict == batch.Ungraded {
+	if currentRecord.Verdict == verdict.Ungraded {
 		log = nil
 		if err := os.RemoveAll(dir); err != nil {
 			return err
@@ -229,7 +230,7 @@ func (h history) addTo(store *batch.Store, lab *grader.Lab, currentRecord *batch
 		// Results are stored under a hash of the submitted files. Those files are not available here, so hash the
 		// submission time instead.
 		hash := ledger.Hash([]byte(a.Time.UTC().String()))
-		if o == nil || o.Verdict == batch.Ungraded {
+		if o == nil || o.Verdict == verdict.Ungraded {
 			continue
 		}
 
@@ -238,7 +239,7 @@ func (h history) addTo(store *batch.Store, lab *grader.Lab, currentRecord *batch
 			Verdict: o.Verdict, Reason: o.Reason,
 		}
 		o.shorten(spec.Seed)
-		if o.Verdict == batch.Graded {
+		if o.Verdict == verdict.Graded {
 			r.Result = &grader.Result{Lab: spec.Lab, Edition: o.Edition, Seed: spec.Seed, Seeds: spec.Seeds, Parts: o.Parts}
 			r.Result.Rules = o.Rules
 		}
@@ -282,7 +283,7 @@ func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (
 		all = append(all, i18n.New(
 			"This submission was not graded, because the autograder can't find your lab's code in it. Submit only the folder with that code.",
 			"自动评分器找不到实验代码，这次提交没有评分。请只提交装有实验代码的文件夹。"))
-	case currentRecord.Verdict == batch.Ungraded:
+	case currentRecord.Verdict == verdict.Ungraded:
 		all = append(all, i18n.New(
 			"This submission was not graded, because the autograder failed. Ask your instructor to rerun it.",
 			"自动评分器出错，这次提交没有评分。请联系老师重新运行。"))
@@ -297,9 +298,9 @@ func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (
 		switch o := a.Outcome; {
 		case o == nil:
 			why = i18n.New("its result is not available", "无法取得它的结果")
-		case o.Verdict == batch.Ungraded && !o.Unrecognized:
+		case o.Verdict == verdict.Ungraded && !o.Unrecognized:
 			why = i18n.New("the autograder failed", "自动评分器出错")
-		case o.Verdict == batch.Graded && o.Tests != testSetID(currentRecord.Spec) &&
+		case o.Verdict == verdict.Graded && o.Tests != testSetID(currentRecord.Spec) &&
 			slices.ContainsFunc(tests, o.lacksTest):
 			why = i18n.New("it has no points for tests that were added since", "之后新增的测试没有给它计分")
 		case o.hasUnnamedWaiver():

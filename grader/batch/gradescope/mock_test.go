@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
 	code "github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A mock imitates Gradescope for one student's assignment. It follows these files in docs/ of
@@ -210,17 +211,17 @@ func (e executor) Grade(_ context.Context, keys []string, job func(string) (*bat
 	r := batch.Record{Format: batch.RecordFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Reason: i18n.Verbatim(e.code)}
 	switch e.code {
 	case noBuild:
-		r.Verdict = batch.NoBuild
+		r.Verdict = verdict.NoBuild
 	case refused:
-		r.Verdict = batch.Refused
+		r.Verdict = verdict.Refused
 	case newerGo:
-		r.Verdict, r.Unrecognized, r.Unsupported = batch.Ungraded, true, true
+		r.Verdict, r.Unrecognized, r.Unsupported = verdict.Ungraded, true, true
 		r.Problems = []code.Problem{{File: "src/go.mod", Reason: r.Reason}}
 	case unknownLayout, graderError:
-		r.Verdict = batch.Ungraded
+		r.Verdict = verdict.Ungraded
 		r.Unrecognized = e.code == unknownLayout
 	default:
-		r.Verdict, r.Reason, r.Result = batch.Graded, i18n.Text{}, e.result(j.Spec)
+		r.Verdict, r.Reason, r.Result = verdict.Graded, i18n.Text{}, e.result(j.Spec)
 	}
 	return done(j.Key, &batch.Reply{Record: r.JSON()})
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -237,9 +238,9 @@ func rejectIfRepairable(store *batch.Store, record *batch.Record) error {
 
 	switch _, err := store.Submission(record.Submission); {
 	case err != nil:
-		record.Verdict = batch.Unreadable
+		record.Verdict = verdict.Unreadable
 	case record.Unsupported && path.Base(record.Problems[0].File) == "go.mod":
-		record.Verdict = batch.NoBuild
+		record.Verdict = verdict.NoBuild
 	default:
 		return nil
 	}
@@ -261,13 +262,13 @@ func withholdIfIncomplete(
 	if err != nil {
 		return nil, "", err
 	}
-	i := slices.IndexFunc(book.Students, func(g *batch.Grade) bool { return g.Verdict == batch.Ungraded })
+	i := slices.IndexFunc(book.Students, func(g *batch.Grade) bool { return g.Verdict == verdict.Ungraded })
 	if i < 0 {
 		return record, "", nil
 	}
 
 	withheld := *record
-	withheld.Verdict = batch.Ungraded
+	withheld.Verdict = verdict.Ungraded
 	withheld.Reason = book.Students[i].Reason
 	withheld.Result = nil
 	text, err := os.ReadFile(filepath.Join(store.Dir(), "students", book.Students[i].ID, "feedback.txt"))
@@ -302,8 +303,8 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 
 	comparesAttempts := course.Attempts == "best" || len(course.Deadlines) > 0
 	earlier := meta.history()
-	failsCheck := o.Check && record.Verdict != batch.Graded // the self-test's code builds on any working machine
-	if record.Verdict == batch.Ungraded || failsCheck {
+	failsCheck := o.Check && record.Verdict != verdict.Graded // the self-test's code builds on any working machine
+	if record.Verdict == verdict.Ungraded || failsCheck {
 		err := &ErrNotGraded{string(record.Verdict) + ": " + record.Reason.En}
 		if !comparesAttempts || !earlier.anyGraded() {
 			return nil, err
@@ -401,7 +402,7 @@ func exportGrade(
 	}
 
 	grade := book.Students[0]
-	if grade.Verdict == batch.Ungraded {
+	if grade.Verdict == verdict.Ungraded {
 		// An earlier attempt lacks the verdict of a test that didn't count at the time.
 		return nil, nil, &ErrNotGraded{grade.Reason.En}
 	}

@@ -15,6 +15,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -151,7 +153,7 @@ func (w *Worker) selfTest(ctx context.Context) error {
 		return err
 	}
 	rec, err := r.Check(j.Key)
-	if err == nil && rec.Verdict != batch.Graded {
+	if err == nil && rec.Verdict != verdict.Graded {
 		return textError(rec.Reason)
 	}
 	return err
@@ -174,7 +176,7 @@ func selfTestJob(goRelease string) (*batch.Job, error) {
 	if err := cmp.Or(z.AddFS(skeleton), z.Close()); err != nil {
 		return nil, err
 	}
-	files, err := batch.Unpack("zip", archive.Bytes())
+	files, err := intake.Unpack("zip", archive.Bytes())
 	if err != nil {
 		return nil, err
 	}

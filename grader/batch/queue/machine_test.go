@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // A verdict that depends on the machine is not reused by a later batch, and never replaces a completed grading.
@@ -46,7 +47,7 @@ func TestPausedWorker(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tooSlow.Verdict = batch.TooSlow
+	tooSlow.Verdict = verdict.TooSlow
 
 	// The paused worker reports "too slow" twice: before and after a healthy worker has graded the job.
 	startWorker(t, w)
@@ -54,7 +55,7 @@ func TestPausedWorker(t *testing.T) {
 		if err := paused.finish(t.Context(), m, order, &batch.Reply{Record: tooSlow.JSON()}); err != nil {
 			t.Fatal(err)
 		}
-		if rec, err := send(t.Context(), o, j); err != nil || rec.Verdict != batch.Nothing {
+		if rec, err := send(t.Context(), o, j); err != nil || rec.Verdict != verdict.Nothing {
 			t.Fatalf("%s: %+v, %v", when, rec, err)
 		}
 		if stored, err := q.getResult(t.Context(), j.Key); err != nil || stored == nil {
@@ -251,7 +252,7 @@ func TestSmallWorkerBacksOff(t *testing.T) {
 	if err := os.WriteFile(free, nil, 0o666); err != nil {
 		t.Fatal(err)
 	}
-	if rec := receive(t, result, "the result"); rec == nil || rec.Verdict != batch.Nothing {
+	if rec := receive(t, result, "the result"); rec == nil || rec.Verdict != verdict.Nothing {
 		t.Errorf("%+v", rec)
 	}
 }
@@ -311,9 +312,9 @@ func TestHealthyWorkerTakesOver(t *testing.T) {
 func checkNothingToGrade(t *testing.T, rec *batch.Record) {
 	t.Helper()
 	if rec == nil {
-		t.Errorf("got no record, want one with the Verdict %q", batch.Nothing)
-	} else if rec.Verdict != batch.Nothing {
-		t.Errorf("Verdict = %q (%s), want %q", rec.Verdict, rec.Reason, batch.Nothing)
+		t.Errorf("got no record, want one with the Verdict %q", verdict.Nothing)
+	} else if rec.Verdict != verdict.Nothing {
+		t.Errorf("Verdict = %q (%s), want %q", rec.Verdict, rec.Reason, verdict.Nothing)
 	}
 }
 

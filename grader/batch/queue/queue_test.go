@@ -21,6 +21,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // TestMain lets the test binary also act as the child process that grades one job.
@@ -66,7 +68,7 @@ func gradingCommand() []string {
 var goRelease = sync.OnceValues(func() (string, error) { return batch.Prepare(context.Background(), gradingCommand(), "", true) })
 
 // emptyJob returns a job for the given grader version. Its submission contains no code, so its verdict is
-// batch.Nothing.
+// verdict.Nothing.
 func emptyJob(t *testing.T, grader string) *batch.Job {
 	t.Helper()
 	release, err := goRelease()
@@ -76,7 +78,7 @@ func emptyJob(t *testing.T, grader string) *batch.Job {
 
 	dir := t.TempDir()
 	os.WriteFile(filepath.Join(dir, "note.txt"), nil, 0o666)
-	files, err := batch.ReadSubmission(dir)
+	files, err := intake.ReadSubmission(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -153,7 +155,7 @@ func TestServerComesLateAndForgets(t *testing.T) {
 
 	j := emptyJob(t, batch.Version())
 	rec, err := send(t.Context(), o, j)
-	if err != nil || rec.Verdict != batch.Nothing {
+	if err != nil || rec.Verdict != verdict.Nothing {
 		t.Fatalf("%v %v", rec, err)
 	}
 
@@ -194,7 +196,7 @@ func TestIdempotentByKey(t *testing.T) {
 		if err := json.Unmarshal(r.Record, &parsed); err != nil {
 			t.Fatal(err)
 		}
-		parsed.Verdict = batch.Nothing
+		parsed.Verdict = verdict.Nothing
 		r.Record = parsed.JSON()
 		b, _ := json.Marshal(r)
 		if err := q.put(t.Context(), q.results, j.Key, b, true); err != nil {
@@ -296,7 +298,7 @@ func TestOnlyOthersWork(t *testing.T) {
 
 	// Let the worker grade a job first. A worker that never graded anything would exit when it sees a job for another
 	// version.
-	if rec, err := send(t.Context(), o, emptyJob(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
+	if rec, err := send(t.Context(), o, emptyJob(t, batch.Version())); err != nil || rec.Verdict != verdict.Nothing {
 		t.Fatalf("%v %v", rec, err)
 	}
 
@@ -357,12 +359,12 @@ func TestJobThatKillsWorkersIsAbandoned(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if rec.Verdict != batch.Ungraded || !strings.Contains(rec.Reason.En, "5 workers were lost") {
+	if rec.Verdict != verdict.Ungraded || !strings.Contains(rec.Reason.En, "5 workers were lost") {
 		t.Errorf("%s: %s", rec.Verdict, rec.Reason)
 	}
 
 	rec, err = send(t.Context(), o, j)
-	if err != nil || rec.Verdict != batch.Nothing {
+	if err != nil || rec.Verdict != verdict.Nothing {
 		t.Errorf("again: %v %v", rec, err)
 	}
 }
@@ -392,7 +394,7 @@ func TestGradingRecoversFromDamagedData(t *testing.T) {
 	}
 
 	startWorker(t, newWorker(t, o))
-	if rec, err := send(t.Context(), o, j); err != nil || rec.Verdict != batch.Nothing {
+	if rec, err := send(t.Context(), o, j); err != nil || rec.Verdict != verdict.Nothing {
 		t.Errorf("%v %v", rec, err)
 	}
 	<-damaged

@@ -20,6 +20,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // An authority is a certificate and its key, which can sign other certificates.
@@ -118,7 +119,7 @@ func TestPermissions(t *testing.T) {
 	}
 
 	startWorker(t, newWorker(t, as("fits")))
-	if rec, err := send(t.Context(), as("fits"), emptyJob(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
+	if rec, err := send(t.Context(), as("fits"), emptyJob(t, batch.Version())); err != nil || rec.Verdict != verdict.Nothing {
 		t.Errorf("%v %v", rec, err)
 	}
 

@@ -27,7 +27,9 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/queue"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/class/confine"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/shell"
 )
@@ -303,7 +305,7 @@ func (c *Commands) gradingOptions(f *batchFlags, progress *batchProgress, sender
 	if sender != nil {
 		o.Executor = sender
 	}
-	if memory, _ := batch.Unlimited(); memory && o.Executor == nil {
+	if memory, _ := confine.Unlimited(); memory && o.Executor == nil {
 		progress.printLine(c.noMemoryLimitWarning())
 	}
 	return o, nil
@@ -381,7 +383,7 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 	var all []string
 	var points []float64
 	for _, g := range book.Students {
-		if g.Verdict != batch.Ungraded {
+		if g.Verdict != verdict.Ungraded {
 			all = append(all, fmt.Sprint(displayName(book, g.ID), " ", twoDecimals(g.Final)))
 			points = append(points, g.Final)
 		}
@@ -509,7 +511,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	}
 
 	var exit error
-	if s.Verdicts[batch.Ungraded] > 0 && !s.Preview {
+	if s.Verdicts[verdict.Ungraded] > 0 && !s.Preview {
 		exit = cli.ExitWith(cli.ExitInternal)
 	}
 
@@ -568,14 +570,14 @@ func (c *Commands) printResults(book *batch.GradeBook, s *batch.Summary, class *
 	c.Print("%d students. Submissions: %d already done, %d graded now\n",
 		"%d 名学生。提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Reused, s.Graded)
 	fmt.Fprintln(c.Stdout)
-	verdicts := []batch.Verdict{
-		batch.Graded, batch.Nothing, batch.Unreadable, batch.TooBig, batch.Refused, batch.NoBuild,
-		batch.SlowBuild, batch.TooSlow, batch.OutOfSpace, batch.Crashed, batch.Ungraded,
+	verdicts := []verdict.Verdict{
+		verdict.Graded, verdict.Nothing, verdict.Unreadable, verdict.TooBig, verdict.Refused, verdict.NoBuild,
+		verdict.SlowBuild, verdict.TooSlow, verdict.OutOfSpace, verdict.Crashed, verdict.Ungraded,
 	}
 	for _, v := range verdicts {
 		if n := s.Verdicts[v]; n > 0 {
 			line := fmt.Sprintf("  %5d  %s", n, v.Text().In(c.Lang))
-			if v != batch.Graded {
+			if v != verdict.Graded {
 				line += c.Tr(": ", "：") + namesWithVerdict(book, v)
 			}
 			fmt.Fprintln(c.Stdout, line)
@@ -611,7 +613,7 @@ func gradeOf(book *batch.GradeBook, id string) *batch.Grade {
 }
 
 // namesWithVerdict returns a comma-separated list of the first maxListed students whose verdict is v.
-func namesWithVerdict(book *batch.GradeBook, v batch.Verdict) string {
+func namesWithVerdict(book *batch.GradeBook, v verdict.Verdict) string {
 	var list []string
 	for _, g := range book.Students {
 		if g.Verdict == v {

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/command/cli"
 )
 
@@ -43,9 +44,9 @@ func interpretResult(
 
 // readSource reads a submission in the same way as grade batch. src is either a folder on disk or the files embedded
 // in a result from the website.
-func readSource(src submission.Source) (*batch.Files, error) {
+func readSource(src submission.Source) (*intake.Files, error) {
 	if src.Files == nil {
-		return batch.ReadSubmission(src.Dir)
+		return intake.ReadSubmission(src.Dir)
 	}
 
 	var b bytes.Buffer
@@ -53,7 +54,7 @@ func readSource(src submission.Source) (*batch.Files, error) {
 	if err := errors.Join(archive.AddFS(src.Files), archive.Close()); err != nil {
 		return nil, err
 	}
-	return batch.Unpack("zip", b.Bytes())
+	return intake.Unpack("zip", b.Bytes())
 }
 
 // countUnconfirmed returns the number of runs that end differently in the interpreter, and the number of runs that the

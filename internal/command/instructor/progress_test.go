@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/command/cli"
 )
 
@@ -15,8 +16,8 @@ import (
 func TestBatchProgress(t *testing.T) {
 	steps := []batch.Progress{
 		{Stage: "read", Total: 4, Student: "ann"}, {Stage: "prepare"}, {Stage: "grade", Total: 4, Reused: 1},
-		{Stage: "grade", Done: 1, Total: 4, Reused: 1, Student: "ann", Verdict: batch.Graded, Left: 90 * time.Second},
-		{Stage: "grade", Done: 4, Total: 4, Reused: 1, Student: "bob", Verdict: batch.NoBuild},
+		{Stage: "grade", Done: 1, Total: 4, Reused: 1, Student: "ann", Verdict: verdict.Graded, Left: 90 * time.Second},
+		{Stage: "grade", Done: 4, Total: 4, Reused: 1, Student: "bob", Verdict: verdict.NoBuild},
 	}
 	show := func(lang string, live bool) string {
 		var b bytes.Buffer

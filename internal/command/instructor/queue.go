@@ -20,6 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/queue"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/confine"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/command/cli"
 )
 
@@ -124,7 +126,7 @@ func (c *Commands) eraseFromQueue(ctx context.Context, sender *queue.Sender, sub
 
 // formatQueueEvent formats an event as a line, or returns "" if there is nothing to print.
 func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) string {
-	verdict := batch.Verdict(e.Verdict).Text().In(c.Lang)
+	outcome := verdict.Verdict(e.Verdict).Text().In(c.Lang)
 	var line string
 	switch e.Kind {
 	case queue.Connected:
@@ -156,7 +158,7 @@ func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) strin
 				"%.12s：开始（第 %d 次，因为有 worker 失败或丢失）", e.Key, e.Tries)
 		}
 	case queue.Finished:
-		line = c.Tr("%.12s: %s", "%.12s：%s", e.Key, verdict)
+		line = c.Tr("%.12s: %s", "%.12s：%s", e.Key, outcome)
 		if e.Err != nil {
 			line = c.Tr("%.12s: left to another worker: %s", "%.12s：留给别的 worker：%s", e.Key, c.oneLine(e.Err))
 		}
@@ -261,7 +263,7 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	defer stop()
 
 	log := newBatchProgress(c, c.Stderr)
-	if memory, _ := batch.Unlimited(); memory {
+	if memory, _ := confine.Unlimited(); memory {
 		fmt.Fprintln(c.Stderr, c.noMemoryLimitWarning())
 	}
 	var err error

@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
@@ -201,10 +202,10 @@ func (c *Commands) verifyRecord(
 			"%s 里是键为 %s 的结果。有人改过文件名或内容。", file, r.Key)
 	}
 
-	var files *batch.Files
+	var files *intake.Files
 	results := batch.ReadStore(filepath.Join(filepath.Dir(file), ".."))
 	if dir != "" {
-		files, err = batch.ReadSubmission(dir)
+		files, err = intake.ReadSubmission(dir)
 	} else if _, statErr := os.Stat(filepath.Join(results.Dir(), "submissions")); statErr != nil {
 		return nil, errNeedFolder(file)
 	} else {

@@ -13,9 +13,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/archive"
+	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/shell"
 )
@@ -91,9 +92,9 @@ func (c *Commands) unpack(file string) (*unpackedArchive, error) {
 		return nil, cli.NoVerdict(err)
 	}
 
-	if err := batch.ExtractSubmission(file, root, exerciseFile); err != nil {
+	if err := intake.Extract(file, root, exerciseFile); err != nil {
 		reason := i18n.Message(err)
-		if rejection, ok := errors.AsType[*batch.Rejection](err); ok {
+		if rejection, ok := errors.AsType[*verdict.Rejection](err); ok {
 			reason = rejection.Reason
 		}
 		return nil, i18n.Errorf("can't read %s: %v", "无法读取 %s：%v", file, reason)

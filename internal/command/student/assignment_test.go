@@ -29,6 +29,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
@@ -348,10 +350,10 @@ func (passEverything) Grade(
 		if err != nil {
 			return err
 		}
-		r := batch.Record{Format: batch.RecordFormat, Key: key, Submission: j.Submission, Spec: j.Spec, Verdict: batch.Graded}
+		r := batch.Record{Format: batch.RecordFormat, Key: key, Submission: j.Submission, Spec: j.Spec, Verdict: verdict.Graded}
 		r.Result, err = passingResult(j)
 		if err != nil {
-			r.Verdict = batch.NoBuild
+			r.Verdict = verdict.NoBuild
 		}
 		if err := done(key, &batch.Reply{Record: r.JSON()}); err != nil {
 			return err
@@ -361,7 +363,7 @@ func (passEverything) Grade(
 }
 
 func passingResult(j *batch.Job) (*grader.Result, error) {
-	files, err := batch.Unpack("zip", j.Zip)
+	files, err := intake.Unpack("zip", j.Zip)
 	if err != nil {
 		return nil, err
 	}
