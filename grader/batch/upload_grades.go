@@ -28,14 +28,14 @@ import (
 	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
-// Count returns the number of students with the outcome o.
-func (u *Upload) Count(o lms.Outcome) (n int) {
+// Counts returns how many grades the upload adds and changes, how many it keeps although they differ, and how many are
+// the same already.
+func (u *Upload) Counts() (added, changed, kept, same int) {
+	count := make(map[lms.Outcome]int)
 	for _, s := range u.Students {
-		if s.Outcome == o {
-			n++
-		}
+		count[s.Outcome]++
 	}
-	return n
+	return count[lms.New], count[lms.Changed], count[lms.Kept], count[lms.Unchanged]
 }
 
 // checkUpload returns an error if the grades could not be uploaded, for example because a student who submitted would

@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/coursefile"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -37,6 +38,25 @@ type Contents struct {
 	// Getenv looks up an environment variable. It is needed if the course file takes the tests' random seed from a
 	// variable (seeds.first_env), to keep the seed secret.
 	Getenv func(string) string
+}
+
+// IgnoredSettings returns warnings about the settings of the course file that may have no effect in an autograder.
+func (c Contents) IgnoredSettings() (warnings []i18n.Text, err error) {
+	if c.Course == "" {
+		return nil, nil
+	}
+	data, err := semester.CourseText(c.Course)
+	if err != nil {
+		return nil, err
+	}
+
+	settings, err := coursefile.Decode(string(data))
+	for _, f := range append(settings.Check(), settings.Gradescope(), settings.GradescopeNames()) {
+		if len(f.Keys) > 0 {
+			warnings = append(warnings, f.Message())
+		}
+	}
+	return warnings, err
 }
 
 var (

@@ -52,8 +52,24 @@ type Change struct {
 	Final bool `json:"final,omitempty"`
 }
 
+// IsNew reports whether the upload gives the student a first grade.
+func (c Change) IsNew() bool { return c.Outcome == New }
+
+// IsChanged reports whether the upload replaces the student's grade.
+func (c Change) IsChanged() bool { return c.Outcome == Changed }
+
+// IsKept reports whether the old grade stays, although the new one is different.
+func (c Change) IsKept() bool { return c.Outcome == Kept }
+
+// IsResent reports whether the upload replaces a grade with the one that the export already shows.
+func (c Change) IsResent() bool {
+	old, isNumber := table.Number(c.Old)
+	points, _ := table.Number(c.New)
+	return c.IsChanged() && isNumber && old == points
+}
+
 // HasRow reports whether the upload file has a row for the change.
-func (c Change) HasRow() bool { return c.Outcome == New || c.Outcome == Changed }
+func (c Change) HasRow() bool { return c.IsNew() || c.IsChanged() }
 
 // Upload is a grade book that is ready for upload.
 type Upload struct {

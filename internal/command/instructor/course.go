@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/command/cli"
@@ -270,7 +269,7 @@ func (c *Commands) printNoUpload(dir, lab string, book *batch.GradeBook, replace
 	var replaceable []string
 	for _, u := range book.Uploads {
 		for _, s := range u.Students {
-			if s.Outcome == lms.Kept && !s.Final {
+			if s.IsKept() && !s.Final {
 				replaceable = append(replaceable, s.ID)
 			}
 		}

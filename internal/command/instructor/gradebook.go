@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -17,8 +18,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/script"
@@ -199,9 +198,10 @@ func (f *bookFlags) replacements() (replace bool, students []string) {
 // system.
 func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 	for _, u := range book.Uploads {
+		added, allChanged, allKept, same := u.Counts()
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
 			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment),
-			u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
+			added, allChanged, allKept, same)
 
 		var zeros []string
 		kept := 0
@@ -211,17 +211,17 @@ func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 			id := displayName(book, s.ID)
 			old := cli.Printable(s.Old)
 			switch {
-			case s.Outcome == lms.New && s.Nothing:
+			case s.IsNew() && s.Nothing:
 				zeros = append(zeros, id)
-			case s.Outcome == lms.Changed:
+			case s.IsChanged():
 				changed++
-				if changed <= maxListed && isResent(s.Change) {
+				if changed <= maxListed && s.IsResent() {
 					c.Print("  %s: %s is sent again, in case the grade has changed since the export\n",
 						"  %s：重新发送 %s，以防成绩在导出之后变过\n", id, s.New)
 				} else if changed <= maxListed {
 					c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
 				}
-			case s.Outcome == lms.Kept:
+			case s.IsKept():
 				replaceable = replaceable || !s.Final
 				kept++
 				if kept > maxListed {
@@ -256,13 +256,6 @@ func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 		}
 		fmt.Fprintln(c.Stdout)
 	}
-}
-
-// isResent reports whether a changed grade is the one that the export already shows.
-func isResent(change lms.Change) bool {
-	old, isNumber := table.Number(change.Old)
-	points, _ := table.Number(change.New)
-	return isNumber && old == points
 }
 
 // printUnresolved prints the warnings about grades that may be wrong.
@@ -305,13 +298,14 @@ func (c *Commands) printNextSteps(dir string, book *batch.GradeBook) {
 // printUploadSteps names the files in the results folder `dir` that the instructor should upload.
 func (c *Commands) printUploadSteps(dir string, book *batch.GradeBook) {
 	for _, u := range book.Uploads {
-		if u.Count(lms.New)+u.Count(lms.Changed) > 0 {
+		if slices.ContainsFunc(u.Students, batch.StudentChange.HasRow) {
 			c.printIfWritten(dir, book, u.File, "Upload the grades: %s\n", "上传成绩：%s\n")
 		}
 	}
-	for _, system := range lms.FeedbackSystems {
-		name := "feedback-" + strings.ToLower(string(system)) + ".zip"
-		c.printIfWritten(dir, book, name, "Upload the feedback: %s\n", "上传反馈：%s\n")
+	for _, name := range book.Files {
+		if isArchive, _ := path.Match("feedback-*.zip", name); isArchive {
+			c.printIfWritten(dir, book, name, "Upload the feedback: %s\n", "上传反馈：%s\n")
+		}
 	}
 }
 

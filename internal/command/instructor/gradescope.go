@@ -20,9 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/gradescope"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
-	"github.com/raftlab/raftlab/internal/class/coursefile"
 	"github.com/raftlab/raftlab/internal/class/disk"
-	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 	"github.com/raftlab/raftlab/labs"
@@ -99,8 +97,12 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		return err
 	}
 
-	if err := c.noteIgnoredSettings(content.Course); err != nil {
+	ignored, err := content.IgnoredSettings()
+	if err != nil {
 		return err
+	}
+	for _, warning := range ignored {
+		fmt.Fprintln(c.Stderr, cli.Printable(warning.In(c.Lang)))
 	}
 	if len(course.Students) > 0 {
 		c.Note("Exceptions apply to students with that name, email address or student ID in Gradescope. A team has one score, so points and adjust must be the same for all its members.\n",
@@ -159,25 +161,6 @@ func (c *Commands) labToPack(course *batch.Course, file string) (name string, er
 			"每份提交的文件决定它的课程年份。要让所有人的测试相同，请在课程文件里设置 edition。\n")
 	}
 	return cmp.Or(c.Lab, course.Lab), nil
-}
-
-// noteIgnoredSettings warns about the settings of a course file that may have no effect in an autograder.
-func (c *Commands) noteIgnoredSettings(file string) error {
-	if file == "" {
-		return nil
-	}
-	data, err := semester.CourseText(file)
-	if err != nil {
-		return err
-	}
-
-	settings, err := coursefile.Decode(string(data))
-	for _, f := range append(settings.Check(), settings.Gradescope(), settings.GradescopeNames()) {
-		if len(f.Keys) > 0 {
-			fmt.Fprintln(c.Stderr, cli.Printable(f.Message().In(c.Lang)))
-		}
-	}
-	return err
 }
 
 // GradescopeRunCommand returns the hidden command that the autograder's scripts run_autograder and setup.sh call.

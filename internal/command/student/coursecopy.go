@@ -4,7 +4,6 @@ package student
 // tests.
 
 import (
-	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/internal/class/coursefile"
 )
 
 // validateCourse checks the names in a course file. If a course's own lab lacks a hidden test, it only warns.
@@ -41,26 +39,12 @@ func withoutRemovedTests(course *batch.Course, lab *grader.Lab) (rest batch.Cour
 	removed := func(name string) bool {
 		return mayHide(course.Feedback.Hidden, name) && !hasMatch(lab, course.Profile, name)
 	}
-	present := func(names []string) []string { return slices.DeleteFunc(slices.Clone(names), removed) }
-
-	rest = *course
-	for _, list := range coursefile.TestLists(&rest) {
-		*list.Patterns = present(*list.Patterns)
-	}
-	rest.Points = maps.Clone(course.Points)
-	maps.DeleteFunc(rest.Points, func(name string, _ float64) bool { return removed(name) })
-	// An empty list would select all parts. So if the lab has none of the listed parts, leave the list as it is, and
-	// let the validation reject it.
-	if parts := present(course.Parts); len(parts) > 0 {
-		rest.Parts = parts
-	}
-
 	for _, pattern := range course.Feedback.Hidden {
 		if removed(pattern) {
 			missing = append(missing, pattern)
 		}
 	}
-	return rest, missing
+	return course.Without(removed), missing
 }
 
 // mayHide reports whether a pattern in hidden covers a name from another setting, judging by the names alone. For

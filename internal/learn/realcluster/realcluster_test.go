@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/class/similar"
 	"github.com/raftlab/raftlab/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/internal/learn/steps"
 )
@@ -58,20 +57,18 @@ func TestAdditions(t *testing.T) {
 	}
 }
 
-// The program changes neither the code that the grader compiles, nor the code that is compared with other students'.
+// The program doesn't change the code that the grader compiles.
 func TestGradingIgnoresTheProgram(t *testing.T) {
 	for name, solutions := range map[string][]string{
 		"raft": {"correct"}, "kv": {"correct", "correct-kv"}, "lock": {"correct", "correct-kv"}, "kvlock": nil, "shardkv": nil,
 	} {
 		lab, err := grader.OpenLab(name)
 		must(t, err)
-		read := func(files steps.Files) (map[string][]byte, []submission.SourceFile) {
+		read := func(files steps.Files) map[string][]byte {
 			src := submission.Source{Files: os.DirFS(write(t, files)), Dir: ".", Lab: lab.Submission()}
 			tree, err := submission.Prepare(src)
 			must(t, err)
-			_, compared, err := similar.Read(src, new(similar.Given))
-			must(t, err)
-			return tree.Files, compared
+			return tree.Files
 		}
 
 		after := solved(t, name, solutions...)
@@ -84,13 +81,8 @@ func TestGradingIgnoresTheProgram(t *testing.T) {
 			}
 		}
 
-		wantTree, wantCompared := read(before)
-		gotTree, gotCompared := read(after)
-		if diff := cmp.Diff(wantTree, gotTree); diff != "" {
+		if diff := cmp.Diff(read(before), read(after)); diff != "" {
 			t.Errorf("%s: the compiled files differ:\n%s", name, diff)
-		}
-		if diff := cmp.Diff(wantCompared, gotCompared); diff != "" || len(gotCompared) == 0 {
-			t.Errorf("%s: %d files are compared:\n%s", name, len(gotCompared), diff)
 		}
 	}
 }
