@@ -16,7 +16,7 @@ import (
 var files embed.FS
 
 // Raft returns the files of the Raft lab.
-func Raft() fs.FS { return labFS("raft") }
+func Raft() fs.FS { return subfolder(files, "raft") }
 
 // Names lists the names of the built-in labs. Labs with a skeleton (starting code for students) come first, each after
 // the lab that it builds on. The remaining labs only grade checkouts of MIT's repository.
@@ -64,13 +64,13 @@ func Named(name string) (fs.FS, bool) {
 	if !slices.Contains(Names, name) {
 		return nil, false
 	}
-	return labFS(name), true
+	return subfolder(files, name), true
 }
 
-func labFS(name string) fs.FS {
-	sub, err := fs.Sub(files, name)
+func subfolder(embedded embed.FS, name string) fs.FS {
+	sub, err := fs.Sub(embedded, name)
 	if err != nil {
-		panic(err) // callers pass only the names of built-in labs
+		panic(err) // callers pass only the names of embedded folders
 	}
 	return sub
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/similar"
-	"github.com/raftlab/raftlab/labs/steps"
+	"github.com/raftlab/raftlab/labs"
 )
 
 const (
@@ -243,7 +243,7 @@ func TestCopiesInASmallClassGetANote(t *testing.T) {
 }
 
 func TestCopiesExcludeTheSteps(t *testing.T) {
-	files, err := goFiles(steps.Files, ".")
+	files, err := goFiles(labs.Steps(), ".")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/similar"
 	"github.com/raftlab/raftlab/labs"
-	"github.com/raftlab/raftlab/labs/steps"
 )
 
 // givenCode returns the Go files that the course, the lab and the guided steps hand out, by their paths in jplag/base.
@@ -32,7 +31,7 @@ func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
 	}
 	var exercises fs.FS
 	if lab.Submission().HasRaft() {
-		exercises = steps.Files
+		exercises = labs.Steps()
 	}
 	for dir, folder := range map[string]fs.FS{
 		skeletonDir: skeletonOf(lab), "raftlab-given": lab.Submission().Given, "raftlab-steps": exercises,
@@ -49,7 +48,7 @@ func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
 
 // parseGiven prepares the result of givenCode for the comparison.
 func parseGiven(files []submission.SourceFile) *similar.Given {
-	tutorial, _ := goFiles(steps.Files, ".") // the files are embedded
+	tutorial, _ := goFiles(labs.Steps(), ".") // the files are embedded
 	given := new(similar.Given)
 	given.Add(files)
 	given.SetTutorial(tutorial)

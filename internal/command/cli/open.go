@@ -13,7 +13,6 @@ import (
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/labs"
-	"github.com/raftlab/raftlab/labs/steps"
 )
 
 // OpenLab opens the lab with the given name. The name can be that of a built-in lab, the path of a results folder from
@@ -23,7 +22,7 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 		name = labs.Names[0]
 	}
 
-	if _, ok := labs.Named(name); ok || name == steps.LabName {
+	if _, ok := labs.Named(name); ok || name == labs.StepsName {
 		lab, err = grader.OpenLab(name)
 	} else if _, manifestErr := batch.ReadStore(name).Manifest(); manifestErr == nil {
 		lab, err = batch.OpenLab(name)

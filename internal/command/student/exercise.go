@@ -2,7 +2,7 @@ package student
 
 // This file creates and grades exercise folders. In such a folder, which "grade init --step" creates, a learner builds
 // Raft in a series of small numbered exercises. Messages call them "steps". Package steps provides their code and
-// texts, and their tests form a separate lab named steps.LabName.
+// texts, and their tests form a separate lab named labs.StepsName.
 
 import (
 	"cmp"
@@ -23,6 +23,7 @@ import (
 	"github.com/raftlab/raftlab/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/internal/textfile"
+	"github.com/raftlab/raftlab/labs"
 )
 
 // exerciseFile marks an exercise folder and contains the number of the current exercise. The zip that learners
@@ -58,7 +59,7 @@ func checkExerciseNumber(where string, n int) error {
 
 // initExercise creates an exercise folder in which the exercises before n are solved.
 func (c *Commands) initExercise(dir string, n int) error {
-	checks, err := grader.OpenLab(steps.LabName)
+	checks, err := grader.OpenLab(labs.StepsName)
 	if err != nil {
 		return err
 	}
@@ -91,7 +92,7 @@ func (g *grading) currentExercise() (int, error) {
 		return 0, nil
 	}
 
-	checks, err := grader.OpenLab(steps.LabName)
+	checks, err := grader.OpenLab(labs.StepsName)
 	if err != nil || !slices.Contains(checks.Extends, g.lab.Name) {
 		return 0, err
 	}
@@ -100,9 +101,9 @@ func (g *grading) currentExercise() (int, error) {
 
 // selectExercise makes g run the tests of the first n exercises.
 func (g *grading) selectExercise(n int) (err error) {
-	g.labName = steps.LabName
+	g.labName = labs.StepsName
 	g.spec.Match = matchExactly(steps.TestsUpTo(n))
-	g.lab, err = grader.OpenLab(steps.LabName)
+	g.lab, err = grader.OpenLab(labs.StepsName)
 	return err
 }
 

@@ -17,7 +17,6 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
-	"github.com/raftlab/raftlab/labs/steps"
 )
 
 // InitCommand returns grade init, which writes a lab's skeleton, the code that a student starts from.
@@ -173,7 +172,7 @@ type initJSON struct {
 // isBuiltinLab reports whether a value of --lab names a lab that comes with grade, and not a folder.
 func isBuiltinLab(name string) bool {
 	_, ok := labs.Named(name)
-	return ok || name == steps.LabName
+	return ok || name == labs.StepsName
 }
 
 // printFirstSteps tells the student how to begin with the skeleton in dir. If bundled is set, the skeleton contains

@@ -22,8 +22,8 @@ import (
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/learn/casestudy"
+	"github.com/raftlab/raftlab/internal/learn/clinic"
 	"github.com/raftlab/raftlab/internal/learn/repair"
-	"github.com/raftlab/raftlab/labs/clinic"
 )
 
 // The buggy server of each clinic case must violate the expected property, and the stored study must describe its run.

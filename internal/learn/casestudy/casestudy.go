@@ -23,7 +23,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/explain/activity"
 	"github.com/raftlab/raftlab/internal/explain/opening"
-	"github.com/raftlab/raftlab/labs/clinic"
+	"github.com/raftlab/raftlab/internal/learn/clinic"
 )
 
 //go:embed choices.json studies/*.json

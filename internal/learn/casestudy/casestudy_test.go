@@ -3,7 +3,7 @@ package casestudy
 import (
 	"testing"
 
-	"github.com/raftlab/raftlab/labs/clinic"
+	"github.com/raftlab/raftlab/internal/learn/clinic"
 )
 
 // TestClinicRuns in internal/dev/acceptance compares the studies with real runs. This test needs no compiler.

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	"github.com/raftlab/raftlab/labs/clinic"
+	"github.com/raftlab/raftlab/internal/learn/clinic"
 )
 
 // A design changes the timing of every run, so the scripts must accept it with any seed.

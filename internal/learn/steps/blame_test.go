@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/learn/blame"
+	"github.com/raftlab/raftlab/labs"
 )
 
 // withMistake returns a learner's folder in which the first n exercises are solved. It plants a mistake in the given
@@ -81,7 +82,7 @@ func TestCorrectStepIsNotBlamed(t *testing.T) {
 			step := *findByName(All(), c.step)
 			n := findByName(All(), c.at).Number
 			files := withMistake(t, n, step, c.right, c.wrong)
-			res := grade(t, compile(t, LabName, files), TestsUpTo(n), 0)
+			res := grade(t, compile(t, labs.StepsName, files), TestsUpTo(n), 0)
 			if v := files.Blame(n, res); v.Step != step.Number || !v.Sure {
 				t.Errorf("step %d names step %d", n, v.Step)
 			}

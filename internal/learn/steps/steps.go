@@ -16,16 +16,14 @@
 package steps
 
 import (
+	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
-	data "github.com/raftlab/raftlab/labs/steps"
+	"github.com/raftlab/raftlab/labs"
 )
-
-// LabName is the value of --lab that selects the exercises' tests.
-const LabName = data.LabName
 
 // An Exercise asks the learner to write one range of lines in the Raft program.
 type Exercise struct {
@@ -73,13 +71,13 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func read(name string) string { return string(must(data.Files.ReadFile(name))) }
+func read(name string) string { return string(must(fs.ReadFile(labs.Steps(), name))) }
 
 // readProgram returns the files of the finished program, including its //gap and //from comments. The keys are paths
 // in the learner's folder.
 func readProgram() map[string]string {
 	files := make(map[string]string)
-	for _, e := range must(data.Files.ReadDir("program")) {
+	for _, e := range must(fs.ReadDir(labs.Steps(), "program")) {
 		files["raft/"+strings.TrimSuffix(e.Name(), ".txt")] = read("program/" + e.Name())
 	}
 	return files

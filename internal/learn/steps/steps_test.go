@@ -15,11 +15,13 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/tools/txtar"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	"golang.org/x/tools/txtar"
+	"github.com/raftlab/raftlab/labs"
 
 	"github.com/raftlab/raftlab/internal/class/disk"
 )
@@ -96,7 +98,7 @@ func TestEachStepIsNeeded(t *testing.T) {
 			continue
 		}
 		t.Run(s.Name, func(t *testing.T) {
-			p := compile(t, LabName, Folder(solved, "en"))
+			p := compile(t, labs.StepsName, Folder(solved, "en"))
 			if solved > 0 {
 				for _, f := range check(t, p, TestsUpTo(solved), *seeds) {
 					t.Error("an earlier step fails:", f)
@@ -217,7 +219,7 @@ func TestSecondSolutionPasses(t *testing.T) {
 			continue
 		}
 		t.Run(step.Name, func(t *testing.T) {
-			for _, f := range check(t, compile(t, LabName, files), TestsUpTo(step.Number), *seeds) {
+			for _, f := range check(t, compile(t, labs.StepsName, files), TestsUpTo(step.Number), *seeds) {
 				t.Error(f)
 			}
 		})

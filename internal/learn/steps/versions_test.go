@@ -17,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	data "github.com/raftlab/raftlab/labs/steps"
+	"github.com/raftlab/raftlab/labs"
 )
 
 // versions is one compiled program that contains many alternative solutions (versions) of each exercise. A build takes
@@ -70,9 +70,9 @@ func compileVersionsOf(t *testing.T, files Files, moreTests string, codes func(E
 	}
 
 	checks := fstest.MapFS{}
-	fs.WalkDir(data.Checks(), ".", func(name string, e fs.DirEntry, _ error) error {
+	fs.WalkDir(labs.StepChecks(), ".", func(name string, e fs.DirEntry, _ error) error {
 		if !e.IsDir() {
-			checks[name] = &fstest.MapFile{Data: must(fs.ReadFile(data.Checks(), name))}
+			checks[name] = &fstest.MapFile{Data: must(fs.ReadFile(labs.StepChecks(), name))}
 		}
 		return nil
 	})

@@ -1,5 +1,5 @@
 // Types and helpers for the cases of the bug clinic. A case is a Raft server with one planted bug, which the learner
-// finds and repairs. Case and Fix mirror the types in labs/clinic/clinic.go.
+// finds and repairs. Case and Fix mirror the types in internal/learn/clinic/clinic.go.
 import type { Quote } from '../base/go.d.ts';
 import type { Text } from '../lesson/scenarios.ts';
 import type { TestRun } from '../livecluster/controller.svelte.ts';

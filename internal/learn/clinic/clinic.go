@@ -1,20 +1,18 @@
-// Package clinic contains the cases of the bug clinic: broken Raft servers for learners to diagnose and repair. It
-// serves raftlab itself and is not meant for use by other modules.
+// Package clinic reads the cases of the bug clinic: broken Raft servers for learners to diagnose and repair.
 //
-// Each file in the folder cases describes a [Case], which plants one bug in a correct server. The learner sees only
+// Each file in labs/clinic/cases describes a [Case], which plants one bug in a correct server. The learner sees only
 // the function with the bug and a list of the server's names, so that nobody sees a finished lab by accident. The rest
 // of the server is still compiled from source, because precompiling it would need a custom linker. Package
-// internal/learn/casestudy explains the failing run, and internal/learn/repair decides whether a repair is correct.
+// casestudy explains the failing run, and package repair decides whether a repair is correct.
 //
-// The folder runs contains a recording of each case's failing run, so that the website can open a case without the
-// compiler. To record the runs again:
+// The folder labs/clinic/runs has a recording of each case's failing run, so that the website can open a case without
+// the compiler. To record the runs again:
 //
 //	go test -run TestClinicRuns ./internal/dev/acceptance -update
 package clinic
 
 import (
 	"bytes"
-	"embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,10 +22,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/labs"
 )
-
-//go:embed cases/*.json server/*.txtar server/names.txt
-var files embed.FS
 
 // A Case is one broken server. The learner names the property that a failing run violates, finds the first forbidden
 // event, reads the code that ran, and repairs it. The case ends with the relevant rule of the Raft paper.
@@ -97,7 +93,7 @@ func (c Clue) Find(steps []string) []int {
 
 // Load returns all cases, the easiest first.
 func Load() ([]Case, error) {
-	names, err := fs.Glob(files, "cases/[0-9]*.json")
+	names, err := fs.Glob(labs.Clinic(), "cases/[0-9]*.json")
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +116,7 @@ func Properties() (map[string]i18n.Text, error) {
 
 // readJSON decodes an embedded file into v. Unknown keys are an error.
 func readJSON(name string, v any) error {
-	data, err := fs.ReadFile(files, name)
+	data, err := fs.ReadFile(labs.Clinic(), name)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/labs"
 )
 
 // A learner in a terminal has only the case's file, so it must contain each name that the correct fix uses.
@@ -59,7 +61,7 @@ func TestTheFirstCasesNeedNoSnapshots(t *testing.T) {
 
 func TestTheServerDeclaresTheListedNames(t *testing.T) {
 	declared := map[string]bool{}
-	for _, f := range txtar.Parse([]byte(readFile(t, files, "server/server.txtar"))).Files {
+	for _, f := range txtar.Parse([]byte(readFile(t, labs.Clinic(), "server/server.txtar"))).Files {
 		if !strings.HasSuffix(f.Name, ".go") {
 			continue
 		}
@@ -83,7 +85,7 @@ func TestTheServerDeclaresTheListedNames(t *testing.T) {
 	}
 
 	listed := regexp.MustCompile(`rf\.\w+(\(.*?\))?|\w+\{.*\}`)
-	for _, name := range listed.FindAllString(readFile(t, files, "server/names.txt"), -1) {
+	for _, name := range listed.FindAllString(readFile(t, labs.Clinic(), "server/names.txt"), -1) {
 		if !declared[name] {
 			t.Errorf("server/names.txt lists %s, which the server doesn't declare", name)
 		}
@@ -91,7 +93,7 @@ func TestTheServerDeclaresTheListedNames(t *testing.T) {
 
 	// Only the website uses the translation, so it isn't embedded.
 	namesOf := func(file string) []string {
-		return slices.Sorted(slices.Values(listed.FindAllString(readFile(t, os.DirFS("server"), file), -1)))
+		return slices.Sorted(slices.Values(listed.FindAllString(readFile(t, os.DirFS("../../../labs/clinic/server"), file), -1)))
 	}
 	if en, zh := namesOf("names.txt"), namesOf("names.zh.txt"); !slices.Equal(en, zh) {
 		t.Errorf("server/names.zh.txt lists %v, want %v", zh, en)

@@ -25,9 +25,9 @@ var update = flag.Bool("update", false, "copy the correct server")
 
 // The embedded server must be an up-to-date copy of the correct server in the grader's test data.
 func TestServerIsFresh(t *testing.T) {
-	const file = "server/server.txtar"
+	const file = "../../../labs/clinic/server/server.txtar"
 	want := txtar.Archive{Comment: []byte("The server of grader/testdata/correct, and helpers. make golden copies it.\n")}
-	correct := os.DirFS("../../grader/testdata/correct")
+	correct := os.DirFS("../../../grader/testdata/correct")
 	err := fs.WalkDir(correct, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() || e.Name() == ".DS_Store" {
 			return err
@@ -142,7 +142,7 @@ func TestEveryCaseIsComplete(t *testing.T) {
 // checkFixes compares a case with its planted bug. The buggy server must contain the case's broken code, and only the
 // correct fix may turn it back into the correct server.
 func checkFixes(t *testing.T, c Case) {
-	data, err := os.ReadFile("../../grader/testdata/bugs/" + c.Bug + ".txtar")
+	data, err := os.ReadFile("../../../grader/testdata/bugs/" + c.Bug + ".txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +154,7 @@ func checkFixes(t *testing.T, c Case) {
 		t.Errorf("%s breaks %v, not %s", c.Bug, bug.Properties, c.Property)
 	}
 
-	correct := os.DirFS("../../grader/testdata/correct")
+	correct := os.DirFS("../../../grader/testdata/correct")
 	buggy, err := bug.Apply(correct)
 	if err != nil {
 		t.Fatal(err)
@@ -182,7 +182,7 @@ func checkFixes(t *testing.T, c Case) {
 
 // checkRun checks that a case's recorded run violates the case's property.
 func checkRun(t *testing.T, c Case) {
-	f, err := os.Open("runs/" + c.Name + ".run")
+	f, err := os.Open("../../../labs/clinic/runs/" + c.Name + ".run")
 	if err != nil {
 		t.Fatalf("%v: see TestClinicRuns in internal/dev/acceptance", err)
 	}

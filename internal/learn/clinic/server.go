@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/labs"
 )
 
 // This file assembles the source code of a case. The learner edits a Go file with one function. The rest of the server
@@ -27,7 +29,7 @@ func (c *Case) Code() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	short, err := fs.ReadFile(files, "server/short.txtar")
+	short, err := fs.ReadFile(labs.Clinic(), "server/short.txtar")
 	if err != nil {
 		return "", err
 	}
@@ -37,7 +39,7 @@ func (c *Case) Code() (string, error) {
 		}
 	}
 
-	data, err := fs.ReadFile(files, "server/names.txt")
+	data, err := fs.ReadFile(labs.Clinic(), "server/names.txt")
 	names := string(data)
 	if basic, _, ok := strings.Cut(names, "\n\n"); ok && !strings.Contains(fn, "rf.baseIndex") {
 		names = basic + "\n"
@@ -61,7 +63,7 @@ var functionName = regexp.MustCompile(`^func \(rf \*Raft\) \w+`)
 // split returns the server without the case's function, and the buggy source of that function. The correct version is
 // renamed to _ instead of being deleted, because its file might otherwise have unused imports.
 func (c *Case) split() (*txtar.Archive, string, error) {
-	data, err := fs.ReadFile(files, "server/server.txtar")
+	data, err := fs.ReadFile(labs.Clinic(), "server/server.txtar")
 	if err != nil {
 		return nil, "", err
 	}
