@@ -56,6 +56,9 @@ func parseBytes(s string) (int64, error) {
 	return 0, errors.New("not a size")
 }
 
+// LimitsCompilerMemory reports whether the limit on memory also holds for the compilers, which depends on the system.
+func LimitsCompilerMemory() bool { return confine.KernelLimitsMemory }
+
 // DefaultLimits returns generous limits, which no legitimate submission is known to reach.
 func DefaultLimits() confine.Limits {
 	return confine.Limits{Work: grader.DefaultFuel, CPU: 300, Time: 1800, Memory: 2 << 30}

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// Unlimited reports which resources the kernel can't limit on this system. The grading process monitors its own use of
-// these resources, but the compilers that it starts have no limit.
-func Unlimited() (memory, cpu bool) { return lacksMemory, lacksCPU }
+// KernelLimitsMemory reports whether the kernel can limit memory on this system. If not, the grading process monitors
+// its own memory, but the compilers that it starts have no limit.
+const KernelLimitsMemory = !lacksMemory
 
 const watchInterval = 250 * time.Millisecond
 

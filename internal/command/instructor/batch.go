@@ -27,7 +27,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/queue"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
-	"github.com/raftlab/raftlab/internal/class/confine"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/command/cli"
@@ -305,7 +304,7 @@ func (c *Commands) gradingOptions(f *batchFlags, progress *batchProgress, sender
 	if sender != nil {
 		o.Executor = sender
 	}
-	if memory, _ := confine.Unlimited(); memory && o.Executor == nil {
+	if !batch.LimitsCompilerMemory() && o.Executor == nil {
 		progress.printLine(c.noMemoryLimitWarning())
 	}
 	return o, nil

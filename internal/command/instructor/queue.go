@@ -20,7 +20,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/queue"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/confine"
 	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/command/cli"
 )
@@ -263,7 +262,7 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	defer stop()
 
 	log := newBatchProgress(c, c.Stderr)
-	if memory, _ := confine.Unlimited(); memory {
+	if !batch.LimitsCompilerMemory() {
 		fmt.Fprintln(c.Stderr, c.noMemoryLimitWarning())
 	}
 	var err error
