@@ -79,7 +79,7 @@ BIG_CACHE = -X=$(SANDBOX)/cache.megabytes=3000
 # off because `make lint` runs it.
 GO_TEST = $(GO) test -count=1 -vet=off -timeout 0 -ldflags=$(BIG_CACHE)
 # TABLE checks grader/testdata/verdicts.txt. It caches machine code only per function, as whole modules take 11 GB.
-TABLE = $(GO_TEST) -ldflags="$(BIG_CACHE) -X=$(SANDBOX)/host.onlyFunctions=yes" ./internal/dev/acceptance -run ^TestVerdicts$$
+TABLE = $(GO_TEST) -ldflags="$(BIG_CACHE) -X=$(SANDBOX)/host.onlyFunctions=yes" ./grader/internal/acceptance -run ^TestVerdicts$$
 
 # These targets run all cases of each test (see internal/dev/tier).
 test-all hostile soak verdicts: export RAFTLAB_TEST_ALL = 1
@@ -103,10 +103,10 @@ STEP_lint = $(MAKE) -j2 -k lint typecheck
 STEP_command = $(WITH_CPU) ./cmd/grade
 STEP_packages = $(WITH_CPU) $$($(GO) list -e ./... | grep -v -e /cmd/grade$$ -e /acceptance$$)
 STEP_verdicts = $(TABLE) -json
-STEP_acceptance = $(WITH_CPU) ./internal/dev/acceptance -skip ^TestVerdicts$$
-STEP_renamed = $(WITH_CPU) ./internal/dev/acceptance -run ^$(RENAMED_TEST)$$
-STEP_races = $(WITH_CPU) ./internal/dev/acceptance -run ^$(RACES_TEST)$$
-STEP_other-acceptance = $(WITH_CPU) ./internal/dev/acceptance -skip "^(TestVerdicts|$(RENAMED_TEST)|$(RACES_TEST))$$"
+STEP_acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip ^TestVerdicts$$
+STEP_renamed = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RENAMED_TEST)$$
+STEP_races = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RACES_TEST)$$
+STEP_other-acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip "^(TestVerdicts|$(RENAMED_TEST)|$(RACES_TEST))$$"
 STEP_site-quick = $(SITE_TEST) tests/unit/*.test.ts tests/edge/*.test.ts tests/browser/tour.test.ts
 STEP_site-long = $(SITE_TEST) tests/browser/*.test.ts tests/long/*.test.ts
 STEP_next-go = sh .ci/other-go --short
@@ -213,14 +213,14 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 golden: reports ## rewrite the expected outputs in testdata and in the guides
 	$(GO_TEST) ./raft ./grader/submission -update
 	$(GO_TEST) ./grader/batch -run '^Test(UploadCases|RealMoodleFiles|RefusedTablesAndSettings|WordingOfQuestionsAboutTables)$$' -update
-	$(GO_TEST) ./internal/dev/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
+	$(GO_TEST) ./grader/internal/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
 	$(GO_TEST) ./cmd/grade -run '^Test(Scripts|Tour|Guides)$$' -update
 
 # Only the packages that import internal/dev/golden know the flag -update.
-EXPLAINING = $$(git grep --untracked -l internal/dev/golden\" grader/report internal/explain | sed 's|\(.*\)/.*|./\1|' | uniq)
+EXPLAINING = $$(git grep --untracked -l internal/dev/golden\" grader/report grader/explain | sed 's|\(.*\)/.*|./\1|' | uniq)
 
 reports: ## the quick part of golden: refresh the stored results, and rewrite their reports and the other explanations
-	$(GO_TEST) ./internal/dev/acceptance -run '^TestStoredResultsAreFresh$$' -update
+	$(GO_TEST) ./grader/internal/acceptance -run '^TestStoredResultsAreFresh$$' -update
 	$(GO_TEST) -short $(EXPLAINING) -update
 
 # $(value TESTS) keeps make from expanding a $ in the regular expression.

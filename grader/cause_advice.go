@@ -5,10 +5,10 @@ package grader
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // An advisedRun pairs a passing run with one remark about it (advice), such as an unsaved vote. FindCauses repeats the

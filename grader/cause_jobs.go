@@ -11,14 +11,14 @@ import (
 	"context"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/explain/activity"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
-	"github.com/raftlab/raftlab/internal/explain/exectrace"
-	"github.com/raftlab/raftlab/internal/explain/roles"
+	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/roles"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // A traceJob describes a run to repeat with line-by-line tracing, in order to explain a failure, or a remark about a

@@ -7,8 +7,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
 
 // servicePanics returns one failed test for each line at which a service, its Raft or its client stopped.

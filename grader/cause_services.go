@@ -6,14 +6,14 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
-	"github.com/raftlab/raftlab/internal/explain/exectrace"
-	"github.com/raftlab/raftlab/internal/explain/keyhistory"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/keyhistory"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // tracedStall is how much of a sharded service's stall is traced. The cause is before the stall or at its beginning,

@@ -3,7 +3,7 @@ package grader
 import (
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/check"
 )
 
 func TestFreezesExcuseOnlyDelaysAndCosts(t *testing.T) {

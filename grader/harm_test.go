@@ -13,7 +13,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/check"
 )
 
 // runInlineTest runs a Starlark test with the given body on the reference Raft, with seed 1. The string `settings` is

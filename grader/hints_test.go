@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // The lab "lock" extends "kv", which extends "raft". Each lab inherits the hints that it doesn't override. Every text

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/explain/exectrace"
-	"github.com/raftlab/raftlab/internal/learn/livecluster"
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/learn/livecluster"
+	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // courseTests returns the set of raftlab's tests that have a counterpart in the student's course. The set is empty if

@@ -10,7 +10,7 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
 	"github.com/raftlab/raftlab/labs"
 )
 

@@ -23,10 +23,10 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // A partial describes a program that lacks some of the lab's packages.

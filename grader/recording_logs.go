@@ -3,8 +3,8 @@ package grader
 import (
 	"context"
 
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // VariablesWithLogs is like [Recording.Variables], but also fills in Variables.Logs if it can identify the Raft log.

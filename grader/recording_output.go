@@ -9,10 +9,10 @@ import (
 	"context"
 	"io"
 
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
 // WriteOutput repeats the run, and writes everything that its servers and clients print to w.

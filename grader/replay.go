@@ -19,13 +19,13 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/score"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
 // ReproducerFormat is the version of a Reproducer's file format. replay_stored.go lists the versions.

@@ -10,8 +10,8 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // WithSeed returns a copy of r that runs the same test or scenario with another seed. The copy is not meant to be

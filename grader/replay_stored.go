@@ -21,9 +21,9 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
 

@@ -17,7 +17,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // format1Keys maps the JSON keys of a Result in format 1 to their current names.

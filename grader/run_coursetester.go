@@ -15,11 +15,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/checkout/courseyear"
-	"github.com/raftlab/raftlab/internal/protocol/tester"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
+	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/sim/tester"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

@@ -7,8 +7,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // isolateRound repeats the round in which a run failed, alone on a fresh cluster. If the round fails there too, it

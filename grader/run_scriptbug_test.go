@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/check"
 )
 
 // The website executes the runs itself, so it needs an outcome with a trace even if the script stops.

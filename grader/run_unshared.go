@@ -5,9 +5,9 @@ import (
 	"path"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/globals"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/source/globals"
 )
 
 // blameUnshared checks whether a service's wrong answer may be due to a limitation of the simulator. If not, it

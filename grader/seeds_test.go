@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // failingWithSeeds returns a variant of the reference Raft whose servers do nothing in the runs with the given seeds.

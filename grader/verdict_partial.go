@@ -5,7 +5,7 @@ package grader
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // addTest appends t to the part of the plan that is being filled.

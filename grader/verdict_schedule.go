@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
 // runAll executes each run pl.runs[i] for which outcomes[i] is nil, and stores its outcome there. An entry may stay

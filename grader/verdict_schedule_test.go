@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // referenceWithFuel returns a variant of the reference Raft whose runs all claim to have used `work` loop iterations

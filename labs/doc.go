@@ -3,7 +3,7 @@
 //
 // Each lab is a folder with tests in Starlark (*.star) and hints. It may also contain a handout, a skeleton (the code
 // that students start from) and adapters (which connect a student's code to the simulator). This package only provides
-// the files. Package grader/script runs the tests.
+// the files. Package internal/lab/script runs the tests.
 //
 // A run's trace records the line numbers of the Starlark code that it executes. Moving a statement or a call of test()
 // to another line therefore changes the run's hash. That is why longer notes are at the ends of the Starlark files.

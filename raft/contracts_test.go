@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/raft"
 )
 

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
-	"github.com/raftlab/raftlab/grader/reference"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/reference"
 	"github.com/raftlab/raftlab/raft"
 )
 

@@ -1,6 +1,6 @@
 package raft_test
 
-import "github.com/raftlab/raftlab/grader/sim"
+import "github.com/raftlab/raftlab/internal/sim"
 
 // A machine runs one server of TestRandomFaults. It adds the faults that package sim lacks: a clock with the wrong
 // speed, pauses, limited bandwidth, and a caller that passes several inputs before it calls Effects.

@@ -33,7 +33,7 @@ var (
 type bug struct {
 	number   int
 	name     string // empty if this is an additional edit for the previous bug
-	file     string // a file in raft/, or "reference" for grader/reference, or "kv" for kv_test.go
+	file     string // a file in raft/, or "reference" for internal/sim/reference, or "kv" for kv_test.go
 	old, new string
 	by       string // the test that must find the bug; empty for TestRandomFaults
 }

@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/vet"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 

@@ -15,8 +15,8 @@ import (
 	"os"
 	"os/signal"
 
-	_ "github.com/raftlab/raftlab/cmd/grade/addrspace"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	_ "github.com/raftlab/raftlab/internal/sandbox/addrspace"
 )
 
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }

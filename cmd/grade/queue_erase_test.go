@@ -12,8 +12,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/dev/natstest"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 

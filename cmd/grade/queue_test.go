@@ -22,9 +22,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
-	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/dev/corpus"
+	"github.com/raftlab/raftlab/internal/dev/natstest"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 

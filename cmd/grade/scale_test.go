@@ -20,8 +20,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/dev/natstest"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 

@@ -25,10 +25,10 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/raftlab/raftlab/grader/internal/acceptance/stored"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/dev/golden"
-	"github.com/raftlab/raftlab/internal/dev/stored"
 )
 
 // elapsed matches the wall time after a verdict.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
 	"github.com/raftlab/raftlab/internal/lab/score"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // An assignment describes what a class is graded on: the lab, the course year, the meaning of the course file's names,

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // This file handles extra tests, which have no counterpart in MIT's lab. If the instructor's course file sets

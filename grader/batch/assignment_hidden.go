@@ -2,7 +2,7 @@ package batch
 
 import (
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // HiddenTests returns the tests of the lab that the setting feedback.hidden names, whatever the deadlines are.

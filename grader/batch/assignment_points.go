@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // A pointsTable contains the maximum points of all tests in a lab.

@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
 	"github.com/raftlab/raftlab/internal/lab/score"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // namesInAnyYear is the dialect in which one of MIT's names selects the parts of all years at once, and only an exact

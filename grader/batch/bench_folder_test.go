@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/internal/class/confine"
-	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
 )
 
 var benchCommands = flag.String("commands", "", "compare these grade commands on a large folder: OLD,NEW")

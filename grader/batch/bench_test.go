@@ -18,10 +18,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/internal/class/confine"
-	"github.com/raftlab/raftlab/internal/class/disk"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/dev/corpus"
+	"github.com/raftlab/raftlab/internal/disk"
 )
 
 // writeVariants writes n distinct submissions. Half of them are variants of the correct server, and half contain a

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/confine"
+	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // LimitRules limit the resources for grading one submission. A zero field means the default.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // readSettingsFile calls decodeCourse for a file. The values can't be checked yet, because they may depend on the other

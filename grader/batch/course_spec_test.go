@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // Results are cached under a key, so a submission is graded again if its key changes. A setting that affects how the

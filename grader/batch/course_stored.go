@@ -9,7 +9,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/class/coursefile"
+	"github.com/raftlab/raftlab/grader/internal/course/coursefile"
 )
 
 // translateStoredCourse returns the text of a stored course file with today's names. Release 0.1 called the setting

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/class/coursefile"
+	"github.com/raftlab/raftlab/grader/internal/course/coursefile"
 )
 
 // Without returns a copy of the course whose settings don't name the parts and tests for which `removed` is true. The

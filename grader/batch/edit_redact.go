@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/batch/table"
-	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/internal/course/table"
 )
 
 // erasedMarker replaces an erased name or path.

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
 // When a student's data is erased, their name must disappear from stored file paths. Here that student is smithbob,

@@ -14,12 +14,12 @@ import (
 	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/class/disk"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // feedbackHints is the number of hints that students see, unless the course file sets it.

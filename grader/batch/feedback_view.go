@@ -6,8 +6,8 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // isClosed is like Course.isClosed, but also knows the extensions and free days in the folder's tables. They count

@@ -4,8 +4,8 @@ package batch
 
 import (
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/labs"
 )
 

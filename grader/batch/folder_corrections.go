@@ -16,8 +16,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // courseFileSource is the TimeSource of an attempt whose submission time is set in the course file.

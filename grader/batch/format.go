@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/batch/table"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/course/table"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }

@@ -7,9 +7,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
 )
 
 // MIT's lab of 2020 lacks the part "compaction", which is worth 20 points. It doesn't count in a class of that year. A

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // movesDeadline reports whether an extension that ends at `until` applies to the deadline `due`. An extension that

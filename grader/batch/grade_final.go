@@ -12,11 +12,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/class/policy"
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/batch/internal/policy"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // A deadlineGroup is a set of lab parts that a student must submit by the same deadline. All of them are graded from

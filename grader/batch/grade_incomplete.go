@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 var incompleteRemedy = i18n.New(

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
 // A course file may use MIT's names for the lab's parts, and the former names of tests. Each case maps a course file

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 )
 
 // moveWaivedFailures handles the failures that an earlier release waived, because another test had failed for the same

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // This file decides whose extensions apply to a part when teams change during the semester. Every attempt is graded

@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/explain/advice"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/explain/advice"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/lab/score"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // score converts the test results in a record to the course's points. It applies no caps or penalties.

@@ -19,11 +19,11 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/internal/class/confine"
-	"github.com/raftlab/raftlab/internal/class/verdict"
-	"github.com/raftlab/raftlab/internal/dev/acceptance/verdicts"
+	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
 )
 
 func TestContentsDecideTheFormat(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/batch/table"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/course/table"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // This file merges the rows of a student who appears several times in a roster. It also notes the rows that are

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/htmlindex"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/dev/golden"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 func inEncoding(t *testing.T, name, text string) string {

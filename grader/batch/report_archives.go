@@ -15,11 +15,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/disk"
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // A feedbackAddress tells Canvas or Moodle who receives a feedback file. Moodle needs a name and a participant number.

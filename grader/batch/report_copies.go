@@ -16,9 +16,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/disk"
-	"github.com/raftlab/raftlab/internal/class/similar"
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
+	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // detectCopies writes similar.txt, similar.json and the code for JPlag, and sets b.copyNotes.

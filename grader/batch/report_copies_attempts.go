@@ -13,10 +13,10 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/class/intake"
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/similar"
 )
 
 // A workReader prepares the attempts of a class for package similar.

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/report/export"
-	"github.com/raftlab/raftlab/internal/class/similar"
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
+	"github.com/raftlab/raftlab/grader/internal/export"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/labs"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/class/similar"
 )
 
 // disguisedNames matches the identifiers of the correct server that a plagiarist would rename.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
 )
 
 func TestFeedbackNamesTheVisibleFailedTests(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/verdict"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // With the setting hide_lines, students see the description of a failure's cause, but not its source lines. The stored

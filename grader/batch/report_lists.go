@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
 )
 
 // writeLists writes attempts.csv, inputs.csv and unresolved.txt. The instructor uses these files to find mistakes in

@@ -25,13 +25,13 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/class/semester"
-	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 const day = 24 * time.Hour

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
+	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/report/export"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
-	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/lab/score"
 )
 

@@ -14,7 +14,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/grader/internal/export"
 )
 
 // comparisonStep describes detectCopies.

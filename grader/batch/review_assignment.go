@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // checkLab lists the students whose code may be for another lab, unless the instructor has named the lab.

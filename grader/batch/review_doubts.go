@@ -6,8 +6,8 @@ package batch
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // askAbout adds an open question whose answer may change the grades of the given students.

@@ -11,10 +11,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/coursefile"
-	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/coursefile"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // checkFreeDays lists the students for whom the tables have no number of free late days, or several. That matters even

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // This file finds grades that contradict the LMS. In a file name such as team7_LATE_812_9034_lab.zip, Canvas encodes

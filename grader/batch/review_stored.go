@@ -14,10 +14,10 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
-	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/score"
 	"github.com/raftlab/raftlab/internal/shell"
 )

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/batch/table"
-	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/grader/internal/course/table"
 )
 
 // strangerNote is the ID of a course's question about someone who isn't in the roster.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // classWithNotes grades a class that causes two unresolved notes, which are warnings that the instructor can confirm.
@@ -54,7 +54,7 @@ func TestConfirmationsOfEarlierReleasesCount(t *testing.T) {
 // still appear in the source, exactly once.
 func TestReleasedNotesKeepTheirIDs(t *testing.T) {
 	source := readFile(t, "review_assumptions.go") + readFile(t, "review_settings.go") + readFile(t, "review_lms.go") +
-		readFile(t, "../../internal/class/coursefile/coursefile.go")
+		readFile(t, "../internal/course/coursefile/coursefile.go")
 	for id := range releasedNoteNames {
 		if n := strings.Count(source, strconv.Quote(id)); n != 1 {
 			t.Errorf("%d notes have the ID %q, want one", n, id)

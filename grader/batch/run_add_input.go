@@ -10,11 +10,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/intake"
-	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // addInput reads and stores the submissions, and fills in the command's ledger entry, b.entry. It sets b.updated to

@@ -4,7 +4,7 @@ package batch
 // The first batch stores the decision in its Spec, so later submissions can't change it.
 
 import (
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // chooseAssignment decides the lab and the course year of a new class or of a regrade. It sets b.lab, and returns the

@@ -20,16 +20,16 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
+	"github.com/raftlab/raftlab/grader/internal/gotest"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
-	"github.com/raftlab/raftlab/internal/checkout/gotest"
-	"github.com/raftlab/raftlab/internal/class/confine"
-	"github.com/raftlab/raftlab/internal/class/intake"
-	"github.com/raftlab/raftlab/internal/class/similar"
-	"github.com/raftlab/raftlab/internal/class/verdict"
-	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Job asks a separate process, on this machine or another, to grade one submission.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // findWithdrawals looks up the files in Options.Withdraw. It returns one withdrawal for each time that an earlier

@@ -5,8 +5,8 @@ package batch
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // checkDroppedInTables lists the students who get a grade, although one of the lab's tables marks them as dropped.

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // checkErasure returns the steps for erasing a student as an error, as long as the course's files name the student.

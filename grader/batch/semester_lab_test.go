@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
 )
 
 func (c *testCourse) rename(old, new string) {

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 func TestASecondRunWaitsWhateverItsResultsFolderIs(t *testing.T) {

@@ -5,8 +5,8 @@ package batch
 import (
 	"cmp"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 

@@ -16,10 +16,10 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/class/semester"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // A testCourse is a course folder with the students Ada and Bob. Bob is two days late in lab1, and one day in lab2.

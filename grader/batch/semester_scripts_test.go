@@ -21,10 +21,10 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/intake"
-	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // TestHistories runs the scripts for ordinary semesters.

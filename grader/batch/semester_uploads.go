@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // checkExports returns an error if a student is in two of a lab's exported grade books, and their order is unknown. An

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
 func TestLedgerFieldsHaveAFormat(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // InputError reports input that the instructor must correct or complete. The command changed no grades.

@@ -31,13 +31,13 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/disk"
-	"github.com/raftlab/raftlab/internal/class/intake"
-	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // labOfResults reconstructs a lab's list of tests from grading results, for a results folder that lacks the lab

@@ -3,8 +3,8 @@ package batch
 import (
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 )
 
 // An older version of raftlab mistook these files for downloads from Canvas, which are named NAME_USERNUMBER_..., and

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/batch/table"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/grader/internal/course/table"
 )
 
 // This file protects grades that the instructor entered by hand in the learning management system (LMS). The results

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // checkOldGrades asks about the grades in the LMS that an upload can't simply keep or replace.

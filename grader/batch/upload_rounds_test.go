@@ -21,7 +21,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
 )
 
 var uploadSeeds = flag.Int("uploads", 40, "play the rounds of uploads with this many seeds; with -short, a fifth of them")

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/batch/table"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/grader/internal/course/table"
 )
 
 // An oldGrade describes a student's cell in an exported grade book.

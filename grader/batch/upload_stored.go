@@ -9,8 +9,8 @@ package batch
 import (
 	"regexp"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 )
 
 // rebuildUploadHistories fills the histories of a folder that stores none. `past` is its last grade book, or nil.

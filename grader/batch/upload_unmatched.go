@@ -7,9 +7,9 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // findUnmatched returns the students who submitted but are in no exported grade book. It also returns an error if the

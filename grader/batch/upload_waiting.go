@@ -5,8 +5,8 @@ package batch
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 )
 
 // holdBack removes the grades of the students in doubt from a draft, and adds them to u.Waiting.

@@ -11,8 +11,8 @@ import (
 	"sync"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // An InterpretedRun is a failing run that was repeated with wazero's interpreter.

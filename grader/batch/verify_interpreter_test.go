@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
 )
 
 // An interpreterCase contains the arguments for Verification.Interpret. Its stored grading result (record) has a

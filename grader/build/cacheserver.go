@@ -26,8 +26,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // cacheVariable is the environment variable that passes the cache's folder to ServeCache.

@@ -12,8 +12,8 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 	"github.com/raftlab/raftlab/internal/sandbox/goruntime"
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-//go:embed selftest/raft.go selftest/adapter
+//go:embed internal/selftest/raft.go internal/selftest/adapter
 var selfTestFiles embed.FS
 
 // prepareSelfTest returns the source tree of the small server in the folder selftest, which tests whether a Go release
@@ -18,7 +18,7 @@ func prepareSelfTest(goVersion string) (*submission.Tree, error) {
 }
 
 func selfTestLab() submission.Lab {
-	files, err := fs.Sub(selfTestFiles, "selftest")
+	files, err := fs.Sub(selfTestFiles, "internal/selftest")
 	if err != nil {
 		panic(err) // fs.Sub fails only for an invalid name
 	}

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // A Debugger moves forward and backward through a recorded run, and inspects the servers at the current step. In each

@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // Limits on the output of the command "paths", which should fit on a screen. The full output for a busy leader has

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain/activity"
 )
 
 func TestAbridgeKeepsWhatFits(t *testing.T) {

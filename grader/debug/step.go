@@ -10,7 +10,7 @@ import (
 	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 func (d *Debugger) formatStep() string {

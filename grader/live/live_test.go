@@ -19,11 +19,11 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // readBug reads testdata/FOLDER/NAME.txtar, a patch that plants a bug in a correct server.

@@ -16,9 +16,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sandbox/native"
+	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

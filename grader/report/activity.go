@@ -12,11 +12,11 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
-	"github.com/raftlab/raftlab/internal/explain/opening"
-	"github.com/raftlab/raftlab/internal/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // writeWaits lists the lines at which the goroutines of each stuck node are blocked, optionally with their code.

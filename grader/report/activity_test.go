@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/golden"
-	"github.com/raftlab/raftlab/internal/explain/activity"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // These tests cover the report of a run that stops making progress. Such a report shows paths (the statements that a

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/explain/opening"
-	"github.com/raftlab/raftlab/internal/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 

@@ -16,12 +16,12 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/ranking"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/explain/advice"
-	"github.com/raftlab/raftlab/internal/explain/opening"
-	"github.com/raftlab/raftlab/internal/explain/ranking"
-	"github.com/raftlab/raftlab/internal/protocol/propertyname"
+	"github.com/raftlab/raftlab/internal/check/propertyname"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // An Ending holds what only the command knows about the end of a report in a terminal. Its texts are in the report's

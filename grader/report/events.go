@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 )
 
 // raftRPC matches the name of one of Raft's RPCs, such as Raft.AppendEntries, in English and Chinese texts alike.

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
 

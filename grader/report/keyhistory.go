@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/explain/keyhistory"
-	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/keyhistory"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // writeKeyHistory writes the few rows of a history that matter most.

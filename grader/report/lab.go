@@ -2,7 +2,7 @@ package report
 
 import (
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Lab writes a lab's parts and tests with their points.

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // indexOfPlace returns the index of the line at the given place, or -1.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/opening"
 )
 
 // folderAt is a localFolder at the path dir.

@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/explain/opening"
-	"github.com/raftlab/raftlab/internal/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // maxWarnings limits the data races that a passing report lists one by one, and also its advice.

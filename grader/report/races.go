@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/explain/opening"
-	"github.com/raftlab/raftlab/internal/explain/racedetector"
-	"github.com/raftlab/raftlab/internal/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/racedetector"
+	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Unless a report is verbose, it shortens its lists to these lengths.

@@ -2,7 +2,7 @@ package report
 
 import (
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // isStored reports whether res was stored when an instructor graded a class. Such results have no timings.

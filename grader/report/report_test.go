@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // sampleResult returns a result that fills most sections of a report. It has four failures: a safety violation, a

@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/explain/keyhistory"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
-	"github.com/raftlab/raftlab/internal/explain/keyhistory"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // failingService returns a result with one failing test of a service for each property.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/internal/check"
 )
 
 // writeStack writes the stack of the goroutine that panicked or was stopped. `shown` are the source lines that the

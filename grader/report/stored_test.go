@@ -3,9 +3,9 @@ package report_test
 import (
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/internal/acceptance/stored"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/golden"
-	"github.com/raftlab/raftlab/internal/dev/stored"
 )
 
 // TestStoredReports renders the results of real gradings as the grade command does. See package stored.

@@ -2,8 +2,8 @@ package report
 
 import (
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // writeUnbuilt explains why some tests couldn't run, if they need a package that doesn't build. e may be nil.

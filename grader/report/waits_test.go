@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/internal/explain/activity"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 )
 
 // The website shows the waits that aren't marked as idle.

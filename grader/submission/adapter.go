@@ -26,9 +26,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/courseyear"
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // Lab describes the packages that a submission must contain, and how the grader calls them.

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // findAdditions returns reduced copies of the student's files in labgob, labrpc and tester. The copies contain only

@@ -11,8 +11,8 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/checkout/courseyear"
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 var (

@@ -18,7 +18,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/labs/kit"
 	"github.com/raftlab/raftlab/raft"
 )

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/checkout/globals"
+	"github.com/raftlab/raftlab/internal/source/globals"
 )
 
 // shareCounters finds the package variables that the student's code uses as counters. The compiled copy of each file

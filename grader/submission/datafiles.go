@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"github.com/raftlab/raftlab/internal/checkout/datafile"
+	"github.com/raftlab/raftlab/internal/sandbox/datafile"
 )
 
 //go:embed glue/files.txtar

@@ -56,7 +56,7 @@
 //   - Code that uses os.Args[0] or flag.Parse sees a program named "server" without arguments.
 //   - A single file that is embedded as a string or as bytes becomes a literal.
 //   - Code that reads files gets its small data files, and runs in the tested package's folder. Calls such as
-//     os.ReadFile go through wrappers, which report what the sandbox lacks (see internal/checkout/datafile).
+//     os.ReadFile go through wrappers, which report what the sandbox lacks (see internal/sandbox/datafile).
 //
 // The course's "go test" compiles other files than the tree has, and may fail although the tree builds.
 // [GoTestProblems] looks for such errors in a complete checkout.
@@ -109,7 +109,7 @@
 //
 // The folder grader/testdata/years contains a fixture for each year.
 //
-// The table of years is in internal/checkout/courseyear. A checkout from a year that is not in the table gets an error of the
+// The table of years is in internal/lab/courseyear. A checkout from a year that is not in the table gets an error of the
 // kind [Unsupported] if its tester or its Raft API has changed.
 //
 // # Other modules

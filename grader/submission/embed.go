@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/datafile"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sandbox/datafile"
 )
 
 // An embedReader returns the file that a //go:embed names, or sentences that explain why it can't be embedded.

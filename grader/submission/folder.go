@@ -16,8 +16,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
 // A folder gives access to the student's files. It never reads anything outside of fsys, and never follows a symbolic

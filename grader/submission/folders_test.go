@@ -17,10 +17,10 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/labs"
 )
 

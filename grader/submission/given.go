@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // customRaftAPI returns the description of package raft if the lab defines its own Raft API. It reads the lab's

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 func TestANameFromAReplacedFileIsExplained(t *testing.T) {

@@ -25,7 +25,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // GoTestProblems returns the errors that keep "go test" from building the lab's tests in a checkout of MIT's course.

@@ -11,7 +11,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // uncertainCode returns the declarations in f whose errors may be due to a package that was not loaded.

@@ -17,8 +17,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // dropHarness removes the files of MIT's test harness from p. A file belongs to the harness if it imports package

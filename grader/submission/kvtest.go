@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
 )
 
 // addKVTest generates a replacement for kvtest, MIT's test package for key/value services, if the student imports that

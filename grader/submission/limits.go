@@ -4,8 +4,8 @@ package submission
 // innocent, so each refusal names the files that use most of the limit instead.
 
 import (
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
 func tooManyFiles(limit int, files limits.Usage) Problem {

@@ -17,7 +17,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // loopVarPrefix is the name prefix of the variables that instrumentLoops adds.

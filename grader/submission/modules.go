@@ -23,11 +23,11 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/goenv"
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/internal/shell"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
 // moduleResolver finds the packages of other modules.

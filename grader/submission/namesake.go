@@ -5,7 +5,7 @@ package submission
 import (
 	"path"
 
-	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
 )
 
 // skipNamesake returns the folder of the lab's first package. That is normally dir, where the search found a package

@@ -7,7 +7,7 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 func otherCourseAdvice() i18n.Text {

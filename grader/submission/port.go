@@ -19,8 +19,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // otherSystems lists the GOOS values to try for a package that doesn't support GOOS=wasip1. "js" comes first, because

@@ -7,8 +7,8 @@ import (
 	"go/ast"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // onlyForMain describes the real packages by name: a file that no other version of the package has, and the functions

@@ -5,7 +5,7 @@ package submission
 import (
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Allowed reports whether submitted code may import a standard package. If not, it returns the reason and suggests an

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // makeSignature returns the signature of raft.Make in this course year.

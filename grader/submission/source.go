@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"runtime"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Source specifies the location of a submission and the options for reading it.

@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // listTests returns the value of Edition.TestsByFile. It reads at most about Limits.SourceSize bytes.

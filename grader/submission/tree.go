@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/datafile"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sandbox/datafile"
 )
 
 // Tree is the complete input of the compiler. It is a module that contains the student's packages, a generated package

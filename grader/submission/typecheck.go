@@ -9,8 +9,8 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/outline"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/source/outline"
 )
 
 // TypeChecker finds type errors without running the compiler, for use in an editor. Between checks, it caches the

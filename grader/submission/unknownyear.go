@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/courseyear"
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // findTester returns the path under which the code imports MIT's tester, or "". It ignores a folder named just

@@ -14,8 +14,7 @@ import (
 // explanations contains the documentation of the checks. The English text of a check is its package comment. The
 // Chinese texts are in explain.zh.txt, where a line "== NAME" starts the section of each check.
 //
-//go:embed busyloop/doc.go lockacross/doc.go loopclosure/doc.go missingunlock/doc.go replyreuse/doc.go rpcfields/doc.go
-//go:embed sharedlog/doc.go staleterm/doc.go timeafter/doc.go explain.zh.txt
+//go:embed internal/*/doc.go explain.zh.txt
 var explanations embed.FS
 
 // Explain returns the explanation of the named check as plain text. lang is "en" or "zh". The result is "" if the
@@ -31,7 +30,7 @@ func Explain(lang, name string) string {
 		return strings.Trim(text, "\n") + "\n"
 	}
 
-	src := readExplanation(name + "/doc.go")
+	src := readExplanation("internal/" + name + "/doc.go")
 	f, err := parser.ParseFile(token.NewFileSet(), name, src, parser.ParseComments|parser.PackageClauseOnly)
 	if err != nil {
 		panic(err)

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/raftlab/raftlab/internal/checkout/outline"
+	"github.com/raftlab/raftlab/internal/source/outline"
 )
 
 // Library is a types.Importer that loads the standard library from its source code, without the go command. It caches

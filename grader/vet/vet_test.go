@@ -13,10 +13,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
-	"github.com/raftlab/raftlab/grader/vet/finding"
+	"github.com/raftlab/raftlab/grader/vet/internal/finding"
+	"github.com/raftlab/raftlab/internal/dev/corpus"
 )
 
 // correct is the folder of a correct solution of the Raft lab. The folder correct+"-kv" adds a key/value service.

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import type { Plugin } from 'vite';
 
 const MODULE = 'virtual:real-cluster';
-const PROGRAM = 'github.com/raftlab/raftlab/internal/learn/realcluster/sitedata';
+const PROGRAM = 'github.com/raftlab/raftlab/grader/internal/learn/realcluster/sitedata';
 
 /** Returns a RealCluster as JSON. */
 export const readRealCluster = (): string =>

@@ -57,7 +57,7 @@ const pictures: Picture[] = [
 
 /**
  * Copies the correct server to a folder, and applies the edits in grader/testdata/bugs/<bug>.txtar to the copy.
- * Package grader/corpus describes the format of the edits.
+ * Package internal/dev/corpus describes the format of the edits.
  */
 function plant(bug: string, folder: string): void {
   cpSync(`${root}grader/testdata/correct`, folder, { recursive: true });

@@ -11,9 +11,9 @@ import (
 	"syscall/js"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/raft/figure16/trial"
-	"github.com/raftlab/raftlab/wasm/cluster/session"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/trial"
+	"github.com/raftlab/raftlab/wasm/internal/session"
 )
 
 // current is the running cluster, or nil before JavaScript first calls create(). There is only one cluster at a time.

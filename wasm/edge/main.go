@@ -14,7 +14,7 @@ import (
 	"github.com/syumai/workers"
 	"github.com/syumai/workers/cloudflare"
 
-	"github.com/raftlab/raftlab/wasm/edge/share"
+	"github.com/raftlab/raftlab/wasm/internal/share"
 )
 
 // defaultDays is the number of days for which runs are stored, unless wrangler.toml sets LIFETIME_DAYS.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"syscall/js"
 
-	"github.com/raftlab/raftlab/internal/learn/blame"
+	"github.com/raftlab/raftlab/grader/internal/learn/blame"
 )
 
 // blameExercise implements the JavaScript function blame(question). When the learner's code fails a check, it

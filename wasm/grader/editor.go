@@ -13,9 +13,9 @@ import (
 	"slices"
 	"syscall/js"
 
-	"github.com/raftlab/raftlab/grader/editor"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim/limits"
+	"github.com/raftlab/raftlab/internal/source/editor"
 	"github.com/raftlab/raftlab/labs"
 )
 

@@ -12,10 +12,10 @@ import (
 	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/explain/progress"
-	"github.com/raftlab/raftlab/internal/learn/blame"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/learn/blame"
+	"github.com/raftlab/raftlab/grader/internal/progress"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 // mayStopEarly reports whether the grading may skip its last tests. As in the terminal, it may not if the learner asked

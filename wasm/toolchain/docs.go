@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/editor"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/sim/limits"
+	"github.com/raftlab/raftlab/internal/source/editor"
 )
 
 // writeDocs writes docs.json for the website's editor. The file maps exported names, such as "sync.Mutex.Lock", to

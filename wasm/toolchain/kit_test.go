@@ -9,8 +9,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"

@@ -22,7 +22,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
 // Manifest is the content of manifest.json, the index of the collected files. site/src/grader reads it too.

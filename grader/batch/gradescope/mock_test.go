@@ -15,9 +15,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
 	code "github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // A mock imitates Gradescope for one student's assignment. It follows these files in docs/ of

@@ -11,8 +11,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/dev/natstest"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Erase removes a submission's code, jobs and results for all versions of the grader, and nothing else. A worker that

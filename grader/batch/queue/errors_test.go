@@ -12,8 +12,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/dev/natstest"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // startConfigured starts a server with the given configuration file, and waits until it accepts connections.

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/intake"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/labs"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Sender is a batch.Executor that hands a batch's grading jobs to queue workers, and collects their results.

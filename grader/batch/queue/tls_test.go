@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/internal/dev/natstest"
 )
 
 // An authority is a certificate and its key, which can sign other certificates.

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Exit codes. `grade help exit-codes` explains them.

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/explain/wording"
+	"github.com/raftlab/raftlab/grader/explain/wording"
 )
 
 // A LogWriter shows a program's output on a terminal. It keeps tabs and colors, which many students use in their logs,

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/disk"
 )
 
 // NoteSlowBuild tells the user how to get a faster command, if this one comes from a plain "go install".

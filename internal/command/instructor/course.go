@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 

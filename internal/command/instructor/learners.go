@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // maxBackupSize is the size limit of a progress file in bytes. The website has the same limit.

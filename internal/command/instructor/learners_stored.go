@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 )
 
 // A progressFile has the keys of a progress file that "grade progress" uses.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/verdict"
 	"github.com/raftlab/raftlab/internal/command/cli"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/gotest"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/gotest"
 	"github.com/raftlab/raftlab/internal/command/cli"
 )
 

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 )
 
 // maxPackageDepth is the greatest depth of a package below the module root in MIT's repository. The deepest package is

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/courselabs"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/command/cli"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 func TestClinicProgressDoesNotAnswerTheFirstQuestion(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/learn/casestudy"
+	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/learn/casestudy"
-	"github.com/raftlab/raftlab/internal/learn/clinic"
 )
 
 // studyCase asks for the broken property and the first forbidden event, and then shows the code that ran. If the input

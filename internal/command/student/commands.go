@@ -19,8 +19,8 @@
 package student
 
 import (
-	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/disk"
 )
 
 // Commands builds and runs the commands for students and lab authors.

@@ -16,7 +16,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/source/nodes"
 )
 
 // An environmentRead is a call such as os.Getenv("VERBOSE").

@@ -1,6 +1,6 @@
 package student
 
-import "github.com/raftlab/raftlab/grader/i18n"
+import "github.com/raftlab/raftlab/internal/i18n"
 
 // This file contains the error messages that several commands share.
 

@@ -12,11 +12,11 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/learn/repair"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/learn/repair"
-	"github.com/raftlab/raftlab/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/learn/steps"
 )
 
 // If a test of the whole Raft lab (an exam) fails without a known cause, the report must list the exercises that can

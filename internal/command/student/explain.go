@@ -5,9 +5,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // explain adds causes and evidence to the failures in res, and to the advice (remarks that cost no points). If the

@@ -12,9 +12,9 @@ import (
 	"sync"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/internal/check"
 )
 
 const (

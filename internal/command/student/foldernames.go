@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
 )
 
 // hasFolderFor reports whether dir has a subfolder for a package under the name of any course year, such as raft1.

@@ -15,10 +15,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 func (c *Commands) addFormatFlag(cmd *cobra.Command, p *[]string) {

@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/advice"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/explain/advice"
 )
 
 // SetUpGrading turns cmd into a command that grades a submission, by setting its flags and its RunE function. If dir

@@ -9,13 +9,13 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/grader/internal/gotest"
+	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/gotest"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/explain/wording"
-	"github.com/raftlab/raftlab/internal/learn/repair"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 

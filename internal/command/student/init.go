@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )

@@ -12,8 +12,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/progress"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/explain/progress"
 )
 
 // lastFailuresFile returns the cache file for this folder and lab, or "" if there is none.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/tailscale/hujson"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // launchName is the name of our entry in VS Code's launch.json.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // showPrinted shows what each failed test printed in its first failing run. It also shows the first run of each passed

@@ -12,12 +12,12 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/gotest"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
-	"github.com/raftlab/raftlab/internal/checkout/gotest"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // VetCommand returns grade vet, which runs the static checks of package grader/vet on a submission.

@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // viewFlags are the flags of grade view.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/command/screen"
-	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // findWarnings adds data races to res. If all visible tests passed, it also adds the findings of grade vet.

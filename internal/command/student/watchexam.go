@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/learn/repair"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/command/screen"
-	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/learn/repair"
-	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // An examWatch implements watchSubject for an exam in an exercise folder. It runs the exam's parts of the Raft lab. A

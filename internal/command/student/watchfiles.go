@@ -16,7 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/datafile"
+	"github.com/raftlab/raftlab/internal/sandbox/datafile"
 )
 
 // watchedFiles are the files that the build of a source may read. They can be outside the student's folder: a service in

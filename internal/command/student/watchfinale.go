@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/command/screen"
-	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/learn/steps"
 )
 
 // A finaleWatch implements watchSubject for the page after the last exam. It runs the whole Raft lab on the exercises'

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/command/cli"
-	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/disk"
 )
 
 // finishedFolder returns the command's state for a folder in which all exercises are solved.

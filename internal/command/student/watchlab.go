@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/internal/progress"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/command/screen"
-	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/explain/progress"
-	"github.com/raftlab/raftlab/internal/explain/ranking"
+	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 

@@ -13,12 +13,12 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/command/screen"
-	"github.com/raftlab/raftlab/internal/explain/wording"
-	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // A stepsWatch is the state that the subjects of an exercise folder share. Its methods are called with

@@ -19,12 +19,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	"github.com/raftlab/raftlab/internal/learn/realcluster"
-	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // A change does something to the current folder, and writes through w.

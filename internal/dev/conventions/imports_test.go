@@ -14,18 +14,18 @@ const module = "github.com/raftlab/raftlab/"
 // layers lists the folders of each layer, from the bottom up. A package may import its own layer and those below it.
 // It belongs to the closest folder that is listed.
 var layers = []struct{ name, folders string }{
-	{"base", `raft labs grader/i18n internal/lab/frozen internal/learn/action internal/checkout/courseyear
-		internal/checkout/datafile internal/sandbox/goenv internal/sandbox/gorelease internal/sandbox/limits
+	{"base", `raft labs internal/i18n internal/lab/frozen internal/sim/action internal/lab/courseyear
+		internal/sandbox/datafile internal/sandbox/goenv internal/sandbox/gorelease internal/sim/limits
 		internal/shell internal/textfile`},
-	{"simulation", "grader/sim grader/check grader/script grader/reference internal/protocol internal/sandbox labs/lessons"},
-	{"build", "grader/submission grader/build grader/vet grader/editor internal/checkout"},
-	{"grading", `grader internal/hunt internal/lab/score internal/learn/livecluster internal/dev/acceptance
-		internal/explain/activity internal/explain/diagnosis internal/explain/exectrace internal/explain/keyhistory
-		internal/explain/racedetector internal/explain/roles internal/explain/sampler internal/explain/shards
-		internal/explain/timeline`},
-	{"explanation", "internal/explain"},
-	{"front ends", `grader/report grader/batch grader/debug grader/live grader/race internal cmd wasm
-		internal/checkout/courselabs internal/checkout/gotest internal/explain/progress`},
+	{"simulation", "internal/sim internal/check internal/lab/script internal/sim/reference internal/protocol internal/sandbox labs/lessons"},
+	{"build", "grader/submission grader/build grader/vet internal/source/editor internal/checkout"},
+	{"grading", `grader internal/lab/hunt internal/lab/score grader/internal/learn/livecluster grader/internal/acceptance
+		grader/explain/activity grader/explain/diagnosis grader/explain/exectrace grader/explain/keyhistory
+		grader/explain/racedetector grader/explain/roles grader/explain/sampler grader/explain/shards
+		grader/explain/timeline`},
+	{"explanation", "grader/explain"},
+	{"front ends", `grader/report grader/batch grader/debug grader/live grader/explain/race internal cmd wasm
+		grader/internal/courselabs grader/internal/gotest grader/internal/progress`},
 }
 
 // onlyImports further restricts the code that is compiled into other people's programs.

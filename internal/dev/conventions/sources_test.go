@@ -56,7 +56,7 @@ func parseSources(t *testing.T) (all []source) {
 	return all
 }
 
-// The package internal/protocol/request has a constant for each operation that a lab's test can ask of a
+// The package internal/sim/request has a constant for each operation that a lab's test can ask of a
 // server. A switch or a map literal that mentions one of these constants must mention all of them, so that a new
 // operation can't be overlooked.
 func TestEachReaderKnowsEachRequest(t *testing.T) {
@@ -72,7 +72,7 @@ func TestEachReaderKnowsEachRequest(t *testing.T) {
 		for n := range ast.Preorder(src.File) {
 			switch n := n.(type) {
 			case *ast.ValueSpec:
-				if path.Dir(src.name) == "internal/protocol/request" {
+				if path.Dir(src.name) == "internal/sim/request" {
 					requests = append(requests, "request."+n.Names[0].Name)
 				}
 			case *ast.SwitchStmt:

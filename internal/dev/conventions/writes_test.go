@@ -10,15 +10,15 @@ import (
 )
 
 // userFolders contains the packages that write into the folders of learners and instructors.
-const userFolders = "cmd/grade internal/command internal/learn internal/class grader/batch grader/report grader/debug"
+const userFolders = "cmd/grade internal/command grader/internal/learn grader/batch/internal grader/batch grader/report grader/debug"
 
 // writesInPlace lists the functions that leave a partial file or folder behind if they fail.
 var writesInPlace = []string{"os.WriteFile", "os.Create", "os.CopyFS", "os.OpenFile"}
 
 // mayWriteInPlace maps each folder or function that may call one of writesInPlace to the reason.
 var mayWriteInPlace = map[string]string{
-	"internal/class/disk":                   "implements the atomic writes",
-	"internal/learn/realcluster/lab":        "is copied into learners' modules, and can't import our packages",
+	"internal/disk":                         "implements the atomic writes",
+	"grader/internal/learn/realcluster/lab": "is copied into learners' modules, and can't import our packages",
 	"grader/batch.writeJPlag":               "fills a folder that is deleted and written again as a whole",
 	"grader/batch/gradescope.writeSkeleton": "writes into a temporary folder",
 }

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // A ShownPart holds the scores of the tests that a report shows for one part.

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // CheckError returns a violation if a Get or a Put of a service with versions has returned an error that is no result,

@@ -3,7 +3,7 @@ package history
 import (
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/check"
 )
 
 // getWith returns a Get that has no value, and returns the given error.

@@ -1,9 +1,9 @@
 package history
 
 import (
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // This file checks a lock service: no two clients hold a lock at the same time, and each holder gets a higher fencing

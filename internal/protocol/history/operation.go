@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // Operation is an operation that a client sent to a service, and its result.

@@ -8,8 +8,8 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // This file checks linearizability with a backtracking search, separately for each key. If a key's history is not

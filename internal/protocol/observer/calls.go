@@ -1,9 +1,9 @@
 package observer
 
 import (
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/protocol/request"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/request"
 )
 
 // This file follows each request from its arrival to its reply, and decides which checks apply.

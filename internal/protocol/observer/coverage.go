@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/protocol/request"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/request"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

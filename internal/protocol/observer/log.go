@@ -3,9 +3,9 @@ package observer
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // This file numbers the entries of a saved log, and checks the invariants of a log (§5.3). A saved state doesn't say at

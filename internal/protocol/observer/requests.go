@@ -3,7 +3,7 @@ package observer
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )

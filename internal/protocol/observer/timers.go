@@ -5,9 +5,9 @@ package observer
 // after voting, but all servers wait at least 300 ms after a heartbeat, then the vote did not reset the timer.
 
 import (
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // TimerKept is the mistake of granting a vote without resetting the election timer (Figure 2). It can only delay

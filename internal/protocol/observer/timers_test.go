@@ -3,7 +3,7 @@ package observer
 import (
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // A timedScenario feeds messages to an Observer, and lets virtual time pass between them.

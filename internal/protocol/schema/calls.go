@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // A Call is one delivery of an RPC request, together with its reply. If the network duplicates a request, each copy

@@ -3,7 +3,7 @@ package schema
 import (
 	"errors"
 
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // reportEngineFaults returns a factory whose servers set *err if the WebAssembly engine fails, for example because the

@@ -7,9 +7,9 @@ package schema
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
-	"github.com/raftlab/raftlab/internal/protocol/request"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/request"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // findLimitations returns a note for the student about each RPC, and about the saved state, that the grader still

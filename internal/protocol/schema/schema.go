@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // A Schema describes the meaning of the RPCs and message fields of one student's program. [Learn] creates it by

@@ -1,6 +1,6 @@
 // Package gocheck checks that the sandbox works with the installed Go release. The sandbox depends on private parts of
 // Go's runtime, which any release can change. So before the grader uses a new release, it compiles the small server in
-// grader/build/selftest and passes the module to the check from [Using].
+// grader/build/internal/selftest and passes the module to the check from [Using].
 package gocheck
 
 import (
@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/protocol/request"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/request"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
@@ -20,7 +20,7 @@ func Using(cacheDir string) func(ctx context.Context, wasm []byte) error {
 	return func(ctx context.Context, wasm []byte) error { return run(ctx, wasm, host.Options{CacheDir: cacheDir}) }
 }
 
-// run returns an error if `wasm`, the compiled server from grader/build/selftest, misbehaves in the sandbox. It checks
+// run returns an error if `wasm`, the compiled server from grader/build/internal/selftest, misbehaves in the sandbox. It checks
 // that the server returns control when all its goroutines are blocked, that sleeping takes as long as it should, and
 // that endless loops and endless recursion are stopped. It runs the checks twice, and expects identical results.
 func run(ctx context.Context, wasm []byte, o host.Options) error {
@@ -59,7 +59,7 @@ func runChecks(factory sim.Factory) (string, error) {
 	return log.String(), nil
 }
 
-// A testServer sends events directly to the server of grader/build/selftest, without a simulation. That server runs a
+// A testServer sends events directly to the server of grader/build/internal/selftest, without a simulation. That server runs a
 // timer every 10 ms, and its Start method takes commands such as "spin".
 type testServer struct {
 	server   sim.Server

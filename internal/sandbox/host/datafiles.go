@@ -4,8 +4,8 @@ package host
 // effects, so they never change a run or its hash. Package datafile explains the design.
 
 import (
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/checkout/datafile"
+	"github.com/raftlab/raftlab/internal/sandbox/datafile"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // dataFuncs are imported by the wrappers that package submission adds to such programs.

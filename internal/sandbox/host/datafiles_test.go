@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/checkout/datafile"
+	"github.com/raftlab/raftlab/internal/sandbox/datafile"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // monitored runs one of the probe's behaviors, and returns the names of what the sandbox withheld.

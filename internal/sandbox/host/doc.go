@@ -73,7 +73,7 @@
 // # Bugs in an engine
 //
 // Wrong machine code fails a correct program in the same way every time, so no check of determinism finds it. The
-// tests in internal/dev/acceptance/compare therefore compare the output of many programs on each engine with their
+// tests in grader/internal/acceptance/compare therefore compare the output of many programs on each engine with their
 // output in native Go. They can't cover everything, and wazero has an open report of wrong code that Go programs may
 // be able to reach. So "grade batch verify --interpreter" repeats failing runs without machine code, using
 // [Options.Interpreted]. The interpreter runs the same instrumented module, so it can't reveal a bug in package

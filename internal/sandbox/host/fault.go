@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/sandbox/host/instrument"
+	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // An Inspector reads the student's variables without changing the run.

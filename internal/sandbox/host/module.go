@@ -10,9 +10,9 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/sandbox/host/instrument"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
 // Options configures the compilation of a module and the resource limits of its servers. Zero values select the

@@ -7,8 +7,8 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
 // overflowKept is how much overflow a step keeps at least, in bytes. It is enough for the last lines in a report or in

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/sandbox/host/instrument"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // A probe is a call to the host that was inserted into the sandboxed program. Its callback must be able to read the

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"errors"
 
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/checkout/datafile"
+	"github.com/raftlab/raftlab/internal/sandbox/datafile"
+	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

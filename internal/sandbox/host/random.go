@@ -1,6 +1,6 @@
 package host
 
-import "github.com/raftlab/raftlab/grader/sim"
+import "github.com/raftlab/raftlab/internal/sim"
 
 // Streams of random numbers that are derived from the server's seed.
 const (

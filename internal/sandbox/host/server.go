@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/protocol/request"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/request"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/limits"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

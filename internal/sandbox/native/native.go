@@ -14,8 +14,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

@@ -25,7 +25,7 @@ import { checkoutMessages } from './messages.ts';
 import { readCheckout } from './read.ts';
 import type { Source } from './source.ts';
 
-/** The labs in a checkout. This type mirrors Contents in the Go package internal/checkout/courselabs. */
+/** The labs in a checkout. This type mirrors Contents in the Go package grader/internal/courselabs. */
 interface Contents {
   year: string;
   why: Text;

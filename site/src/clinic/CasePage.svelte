@@ -4,7 +4,7 @@
   // the code that ran. Each solved step reveals the next one.
   //
   // The failing run is recorded, so a case opens without the compiler. To record the runs again, use `go test -run
-  // TestClinicRuns ./internal/dev/acceptance -update`. Two components load on demand: RepairEditor edits and tests
+  // TestClinicRuns ./grader/internal/acceptance -update`. Two components load on demand: RepairEditor edits and tests
   // the buggy function, and RepairedRun then plays a test on the learner's code. cases.ts declares the format of
   // a case, and loadCases.ts reads the cases at build time.
   import { onMount, tick } from 'svelte';

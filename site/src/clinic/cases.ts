@@ -1,5 +1,5 @@
 // Types and helpers for the cases of the bug clinic. A case is a Raft server with one planted bug, which the learner
-// finds and repairs. Case and Fix mirror the types in internal/learn/clinic/clinic.go.
+// finds and repairs. Case and Fix mirror the types in grader/internal/learn/clinic/clinic.go.
 import type { Quote } from '../base/go.d.ts';
 import type { Text } from '../lesson/scenarios.ts';
 import type { TestRun } from '../livecluster/controller.svelte.ts';
@@ -37,7 +37,7 @@ export interface Case {
   rule: Text;
 }
 
-/** An event among which the learner chooses. It mirrors Event in internal/learn/casestudy. */
+/** An event among which the learner chooses. It mirrors Event in grader/internal/learn/casestudy. */
 export interface CaseEvent {
   time: number;
   /** The number of the trace record after which the event is complete. */
@@ -49,7 +49,7 @@ export interface CaseEvent {
   response: Text;
 }
 
-/** All that a case says about its failing run. It mirrors Study in internal/learn/casestudy. */
+/** All that a case says about its failing run. It mirrors Study in grader/internal/learn/casestudy. */
 export interface Study {
   /** The message of the failure. */
   ending: Text;

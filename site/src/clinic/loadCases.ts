@@ -25,7 +25,7 @@ export const RUN_URLS = new Map(
 /** The events and the executed lines of each case's failing run, by case name. */
 export const STUDIES = new Map(
   byName(
-    import.meta.glob<Study>('../../../internal/learn/casestudy/studies/*.json', {
+    import.meta.glob<Study>('../../../grader/internal/learn/casestudy/studies/*.json', {
       eager: true,
       import: 'default',
     }),

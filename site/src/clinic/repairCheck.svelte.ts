@@ -1,7 +1,7 @@
 // Checks the learner's repair of a case in two stages, like the check of an exercise:
 //
 // 1. The case's own test runs while the learner waits. Its result appears at once.
-// 2. If it passes, the lab's other tests run in the background. The Go package internal/learn/repair then decides whether the
+// 2. If it passes, the lab's other tests run in the background. The Go package grader/internal/learn/repair then decides whether the
 //    server is repaired, as it does for `grade clinic`.
 import type { Lang } from '../base/lang.ts';
 import type { Failure, Files, Outcome, Text } from '../grader/api.ts';
@@ -11,7 +11,7 @@ import type { Workbench } from '../workbench/workbench.svelte.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import type { Case, CheckedRepair } from './cases.ts';
 
-/** The clinic's decision about a repair. It mirrors Verdict in internal/learn/repair. */
+/** The clinic's decision about a repair. It mirrors Verdict in grader/internal/learn/repair. */
 export interface RepairVerdict {
   headline: Text;
   /** The test to show to the learner. It is absent if the server is repaired. */

@@ -2,7 +2,7 @@
 // see a solution of the lab by accident. The rest of the server is hidden. It is still compiled from source together
 // with the function, because using a precompiled server would need a custom linker.
 //
-// internal/learn/clinic/server.go builds the source in the same way for `grade clinic`.
+// grader/internal/learn/clinic/server.go builds the source in the same way for `grade clinic`.
 import type { Files } from '../grader/api.ts';
 import type { Case } from './cases.ts';
 

@@ -16,7 +16,7 @@ export interface TimedAction {
   record?: number;
 }
 
-/** The parts of a script that the website needs. wasm/cluster/session/script.go defines the format. */
+/** The parts of a script that the website needs. wasm/internal/session/script.go defines the format. */
 export interface ParsedScript {
   /**
    * The system that the servers run: "raft", one of the lessons' simpler examples ("lock" or "decider"), or "program"

@@ -19,7 +19,7 @@ export interface SharedScript {
   script: string;
 }
 
-/** The version of the simulation. It must equal the constant Engine in wasm/cluster/session/script.go. */
+/** The version of the simulation. It must equal the constant Engine in wasm/internal/session/script.go. */
 export const ENGINE_VERSION = '4';
 const SCRIPT_PREFIX = 'r1.';
 /** The maximum uncompressed size of a link's data. A link with more data is treated as damaged. */

@@ -10,7 +10,7 @@ import { LinkError, type SharedScript } from './share.ts';
 const base = import.meta.env?.BASE_URL?.replace(/\/?$/, '/') ?? '/';
 export const SCRIPT_TYPE = 'application/vnd.raftlab.run';
 export const TRACE_TYPE = 'application/vnd.raftlab.trace';
-/** The upload limits by content type. They must equal MaxScript and MaxTrace in wasm/edge/share. */
+/** The upload limits by content type. They must equal MaxScript and MaxTrace in wasm/internal/share. */
 const MAX_UPLOAD_BYTES = { [SCRIPT_TYPE]: 256 << 10, [TRACE_TYPE]: 1 << 20 };
 const FORMAT_LINE = 'raftlab-run 1';
 

@@ -56,7 +56,7 @@ export interface BuildCommand {
   key: string;
 }
 
-/** The response of package grader/editor to each kind of query about a position in the source code. */
+/** The response of package internal/source/editor to each kind of query about a position in the source code. */
 export interface EditorResponses {
   complete: { from: number; items: Item[] | null };
   hover: Hover | null;
@@ -66,7 +66,7 @@ export interface EditorResponses {
 
 /**
  * Tells how the points have changed since an earlier grading. This type mirrors Summary in the Go package
- * internal/explain/progress.
+ * grader/internal/progress.
  */
 export interface ChangeSummary {
   head: string;
@@ -93,7 +93,7 @@ type FailureSummary = { [K in 'message' | 'code' | 'cause']: Failure[K] };
 
 /**
  * The input from which the grader decides which exercise contains a mistake. It mirrors Question in package
- * internal/learn/blame.
+ * grader/internal/learn/blame.
  */
 export interface BlameQuestion {
   files: Files;
@@ -113,7 +113,7 @@ export interface BriefQuestion {
   functions: string[];
 }
 
-/** The grader's response to a BriefQuestion. It mirrors Brief in package internal/learn/repair. */
+/** The grader's response to a BriefQuestion. It mirrors Brief in package grader/internal/learn/repair. */
 export interface ExamBrief {
   rule: Text;
   sentence: Text;
@@ -123,7 +123,7 @@ export interface ExamBrief {
   canRepeat: boolean;
 }
 
-/** The grader's response to a BlameQuestion. It mirrors Answer in package internal/learn/blame. */
+/** The grader's response to a BlameQuestion. It mirrors Answer in package grader/internal/learn/blame. */
 export interface BlameAnswer {
   /** The number of the exercise with the mistake, or 0 if the grader is not sure. */
   step: number;

@@ -149,7 +149,7 @@ function relevantLinks(pattern: string, tracker: ClusterTracker): number[] {
   });
 }
 
-/** Returns a copy of ClusterState.cut with an action applied. It mirrors wasm/cluster/session/act.go. */
+/** Returns a copy of ClusterState.cut with an action applied. It mirrors wasm/internal/session/act.go. */
 function linksAfter(line: string, before: Uint8Array, tracker: ClusterTracker): Uint8Array {
   const [verb, first = '', second = ''] = line.split(' ');
   const cut = before.slice();

@@ -67,7 +67,7 @@ export function scenarioToScriptEnd(lesson: Lesson, reference: string): Scenario
 export const storyStartMs = (lesson: Lesson, name: string): number =>
   parseTimedAction(scenarioToScriptEnd(lesson, `${name}:0`).actions!.at(-1) ?? '0 wait').at;
 
-/** Returns a scenario's configuration, without its actions, in the format of wasm/cluster/session/script.go. */
+/** Returns a scenario's configuration, without its actions, in the format of wasm/internal/session/script.go. */
 export const scriptOf = (s: Scenario): string => ['raftlab-cluster 1', ...s.script, ''].join('\n');
 
 /** Splits a line such as "2000 crash leader" into a time in ms and an action. */

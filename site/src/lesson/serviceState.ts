@@ -1,4 +1,4 @@
-// A TypeScript port of the key/value and lock state machine in labs/lessons/toys/service.go.
+// A TypeScript port of the key/value and lock state machine in wasm/internal/toys/service.go.
 //
 // The lessons show each server's client sessions and lock, but the trace doesn't record that state. Adding it to the
 // trace would change the hash of every shared run. So nodeCards.ts recomputes the state by replaying the applied log

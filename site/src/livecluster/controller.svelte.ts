@@ -1,5 +1,5 @@
 // This folder implements the live cluster, which runs the learner's program next to the editor. The Go package
-// internal/learn/livecluster translates the program's variables into the same records that raftlab's own Raft
+// grader/internal/learn/livecluster translates the program's variables into the same records that raftlab's own Raft
 // emits, so one player can draw both.
 //
 // ClusterController (this file) decides which run is shown, and depends on no page or editor. There are three kinds of

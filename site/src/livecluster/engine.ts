@@ -1,5 +1,5 @@
 // ProgramEngine runs the learner's program in a grader's web worker, as the Engine of a LiveSession. The Go side is
-// internal/learn/livecluster. In its JSON, a scenario is a `story`, and its actions are `gestures`.
+// grader/internal/learn/livecluster. In its JSON, a scenario is a `story`, and its actions are `gestures`.
 //
 // The simulation runs ahead of the playhead (the virtual time on display), and cannot run backward. An action at the
 // playhead would therefore require a replay of the whole scenario. To avoid that delay, the web worker keeps a second

@@ -1,4 +1,4 @@
-// This file puts the plain-text messages of the lessons' clients and servers into words. labs/lessons/toys sends them.
+// This file puts the plain-text messages of the lessons' clients and servers into words. wasm/internal/toys sends them.
 // A body starts with a request number, as in "3 put x 1 #C1.3" or "3 = ok".
 import { formatEntry, translateOperation, translateResult } from './describe.ts';
 import type { PlayerMessages } from './messages.ts';

@@ -1,12 +1,12 @@
 // This file decodes traces: the binary logs in which the simulator stores one record for each event of a run. It reads
-// version 1 of the format that grader/sim/trace.go writes.
+// version 1 of the format that internal/sim/trace.go writes.
 //
 // A trace file consists of "RAFTLAB", a version byte, a JSON header, the records, a 0 byte, and the SHA-256 hash of
 // the records. RecordDecoder accepts the records in chunks of any size, because a running cluster keeps appending to
 // its trace.
 
 /**
- * The kinds of records. The numbers match grader/sim/record.go, which lists the fields that each kind uses. The less
+ * The kinds of records. The numbers match internal/sim/record.go, which lists the fields that each kind uses. The less
  * obvious kinds are:
  * - Request, Respond: a server receives a request such as Start, and answers it.
  * - Observe: reports a server's Raft state, such as its term and role.
@@ -52,7 +52,7 @@ export const Kind = {
   Phase: 52,
 } as const;
 
-/** The IDs in the name of a Drop record. They match grader/sim/network.go, and messages.ts has their texts. */
+/** The IDs in the name of a Drop record. They match internal/sim/network.go, and messages.ts has their texts. */
 export const DropReason = {
   Loss: 'lost',
   Cut: 'cut',

@@ -1,5 +1,5 @@
 // This file contains the headline that the player shows when a property is violated. Every property in
-// grader/check/property.go needs a headline, and so does the playground's property "Fresh Reads".
+// internal/check/property.go needs a headline, and so does the playground's property "Fresh Reads".
 //
 // A property's name is a poor headline, because it often states what should hold. For example, "Leader Elected" reads
 // like good news. The headlines of the Raft paper's five properties end with the name, because the lessons teach it.

@@ -2,7 +2,7 @@
   // The menu that InteractivePlayer shows next to the selected server, client or message. Common actions are always
   // visible, and the "⋯" button reveals the others.
   //
-  // Each button passes a line such as "crash S1" to the callback `act`. The Go package internal/learn/action defines the
+  // Each button passes a line such as "crash S1" to the callback `act`. The Go package internal/sim/action defines the
   // syntax of these lines. An action takes effect at the playhead, which is the virtual time on display.
   import type { LiveSession } from '../cluster/session.ts';
   import { formatBytes, messageText, nodeName } from '../player/describe.ts';

@@ -54,7 +54,7 @@
     'State Machine Safety',
     'Vote Once',
   ];
-  /** `make golden` copies the names from the Go package internal/protocol/propertyname. */
+  /** `make golden` copies the names from the Go package internal/check/propertyname. */
   const propertyNames = $derived<Record<string, string>>(lang === 'zh' ? chineseNames : {});
   const properties = $derived([...SAFETY_PROPERTIES, ...(model.clients > 0 ? ['Fresh Reads'] : [])]);
   /** The time of each violated property's first violation, by property name. */

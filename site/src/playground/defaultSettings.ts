@@ -1,6 +1,6 @@
 /**
  * The default values, for settings that the cluster's script omits. They must match the Go function Default in
- * labs/lessons/toys/settings.go.
+ * wasm/internal/toys/settings.go.
  */
 export const DEFAULT_SETTINGS: Record<string, string[]> = {
   electionMs: ['150', '300'],

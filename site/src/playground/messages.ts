@@ -71,7 +71,7 @@ const en = {
   redo: 'Redo',
   redone: (line: string) => `Redone: ${line}`,
   done: (line: string) => `Done: ${line}`,
-  /** The display text for the first word of an action. The Go package internal/learn/action lists all actions. */
+  /** The display text for the first word of an action. The Go package internal/sim/action lists all actions. */
   verbs: {
     restart: 'restart',
     cut: 'cut',

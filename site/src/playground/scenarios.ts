@@ -1,5 +1,5 @@
 // The playground's starting points: the preset scenarios, an empty cluster and the default cluster. Clusters are
-// described by scripts, whose format is defined in wasm/cluster/session/script.go.
+// described by scripts, whose format is defined in wasm/internal/session/script.go.
 import type { Lang } from '../base/lang.ts';
 
 /** The part of a lesson that a preset scenario replays: the solution of a task, or a named script. */

@@ -1,7 +1,7 @@
 <script lang="ts">
   // The card that the exercise page shows after an exam's rewrite has failed. The design is the learner's own, so the
   // card blames no exercise. It shows the rule, one sentence and the learner's function, which Go chooses (Brief in
-  // internal/learn/repair). The rest of the failure and its hints are folded.
+  // grader/internal/learn/repair). The rest of the failure and its hints are folded.
   import { untrack } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';

@@ -1,4 +1,4 @@
-// Converts the learner's finished Raft to the layout of MIT's course. internal/learn/steps/course.go does the same
+// Converts the learner's finished Raft to the layout of MIT's course. grader/internal/learn/steps/course.go does the same
 // for the terminal, and lists the differences between the years.
 import type { Files } from '../grader/api.ts';
 import type { Course } from './exercises.ts';

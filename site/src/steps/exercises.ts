@@ -1,4 +1,4 @@
-// The types of the exercise data, which internal/learn/steps/sitedata prints as JSON. In each exercise, the
+// The types of the exercise data, which grader/internal/learn/steps/sitedata prints as JSON. In each exercise, the
 // learner fills in a gap: the lines between the comments "// STEP n:" and "// END n" in a provided Raft program.
 import type { Files } from '../grader/api.ts';
 
@@ -89,7 +89,7 @@ export interface Offer {
   text: string;
 }
 
-/** The words of the finale, which the terminal shows too. internal/learn/steps/finale.go describes the fields. */
+/** The words of the finale, which the terminal shows too. grader/internal/learn/steps/finale.go describes the fields. */
 export interface FinaleText {
   built: string;
   failing: string;

@@ -2,7 +2,7 @@
 // exercise adds provided code. The learner writes in the exercise's gap, which is the text between the marker comments
 // "// STEP n:" and "// END n".
 //
-// internal/learn/steps/folder.go does the same for the terminal. The logic is repeated in TypeScript so that the
+// grader/internal/learn/steps/folder.go does the same for the terminal. The logic is repeated in TypeScript so that the
 // editor doesn't have to wait for WebAssembly to load.
 import type { Files } from '../grader/api.ts';
 import { addedLines } from '../storage/files.ts';

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import type { Lang } from '../base/lang.ts';
 import type { ExerciseSet } from './exercises.ts';
 
-const PROGRAM = 'github.com/raftlab/raftlab/internal/learn/steps/sitedata';
+const PROGRAM = 'github.com/raftlab/raftlab/grader/internal/learn/steps/sitedata';
 
 /** Caches the program's output by its arguments, because many pages need the exercises. */
 const outputs = new Map<string, Promise<{ stdout: string }>>();

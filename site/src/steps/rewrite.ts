@@ -1,5 +1,5 @@
 // Creates and inspects the copy of the learner's code in which the learner takes an exam.
-// internal/learn/steps/rewrite.go does the same for the terminal.
+// grader/internal/learn/steps/rewrite.go does the same for the terminal.
 import type { Files } from '../grader/api.ts';
 import type { Exercise, Rewrite } from './exercises.ts';
 import { fillGap, findGap, isUntouched, STUBS_FILE } from './folder.ts';

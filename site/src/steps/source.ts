@@ -1,4 +1,4 @@
-// Finds and edits declarations in the learner's Go source. internal/learn/steps/source.go does the same for the
+// Finds and edits declarations in the learner's Go source. grader/internal/learn/steps/source.go does the same for the
 // terminal.
 import type { Files } from '../grader/api.ts';
 

@@ -1,10 +1,10 @@
 // Adds the program for "go run ." to a download, and removes it from a zip that is opened. The browser can't run that
-// program, so drafts, backups and share links don't carry it. See the Go package internal/learn/realcluster.
+// program, so drafts, backups and share links don't carry it. See the Go package grader/internal/learn/realcluster.
 import type { Files } from '../grader/api.ts';
 import { filterFiles } from './files.ts';
 import { dirOf, hashText } from './labBorders.ts';
 
-/** The output of internal/learn/realcluster/sitedata. */
+/** The output of grader/internal/learn/realcluster/sitedata. */
 export interface RealCluster {
   /** The Go module of a folder that starts from our skeletons. */
   module: string;

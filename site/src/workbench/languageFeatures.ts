@@ -1,6 +1,6 @@
 // Adds completion, hover tooltips, go-to-definition and rename to the editor.
 //
-// The Go package grader/editor analyzes the code in a web worker. The website doesn't use gopls, which is large and
+// The Go package internal/source/editor analyzes the code in a web worker. The website doesn't use gopls, which is large and
 // needs to start processes.
 
 import {

@@ -1,5 +1,5 @@
 // Checks that generated Go programs print the same output on the website (with its compiler and grader) as in native
-// Go. Package internal/dev/acceptance/compare checks many more programs on the website's WebAssembly engine, but it
+// Go. Package grader/internal/acceptance/compare checks many more programs on the website's WebAssembly engine, but it
 // doesn't use the website's compiler.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -13,7 +13,7 @@ test('the page computes what native Go computes', async (t) => {
   const cli = new Cli();
   t.after(() => cli.close());
   const dir = cli.folder({});
-  const written = execFileSync('go', ['run', './internal/dev/acceptance/compare/write', dir], {
+  const written = execFileSync('go', ['run', './grader/internal/acceptance/compare/write', dir], {
     cwd: root,
     encoding: 'utf8',
     timeout: COMMAND_TIMEOUT_MS,

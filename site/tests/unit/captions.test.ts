@@ -28,7 +28,7 @@ async function run(...actions: string[]) {
 }
 
 test('each property of the grader has a headline', () => {
-  const source = readFileSync(`${root}grader/check/property.go`, 'utf8');
+  const source = readFileSync(`${root}internal/check/property.go`, 'utf8');
   const names = [...source.matchAll(/ Property = "(.+?)"/g)].map((match) => match[1]);
   // "Fresh Reads" is a property of the playground, so the grader's list doesn't include it.
   assert.deepEqual(Object.keys(VIOLATION_HEADLINES).sort(), [...names, 'Fresh Reads'].sort());

@@ -36,7 +36,7 @@ test('each exam’s copy compiles, and lacks exactly its methods', () => {
 
 test('copies and downloads are the same as in the terminal', () => {
   // The fixture explains its format. TestSourceEdits runs it through the Go code.
-  const fixture = new URL('../../../internal/learn/steps/testdata/source.txtar', import.meta.url);
+  const fixture = new URL('../../../grader/internal/learn/steps/testdata/source.txtar', import.meta.url);
   const folders: Record<string, Files> = {};
   for (const section of readFileSync(fixture, 'utf8').split(/^-- /m).slice(1)) {
     const [, folder, name, code] = /^([^/]+\/[^/]+)\/(\S+) --\n(.*)/s.exec(section)!;

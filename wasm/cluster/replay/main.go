@@ -13,7 +13,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/raftlab/raftlab/wasm/cluster/session"
+	"github.com/raftlab/raftlab/wasm/internal/session"
 )
 
 func main() {

@@ -14,7 +14,7 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/dev/corpus"
 )
 
 const ruler = "grader/testdata/ruler/"

@@ -1,0 +1,98 @@
+// Package diagnosis finds the cause of a failed test run, and the student's code that ran there.
+//
+// The symptom of a bug often appears seconds after the mistake. For example, a server doesn't save its vote, restarts,
+// votes again, and only then does a term get two leaders. A [Cause] therefore names the earliest action that we see
+// to break a rule of Raft, and that can have led to this failure. Here it is the reply that granted the unsaved
+// vote in that term. A diagnosis only explains a failure: no verdict may depend on it.
+//
+// A wrong explanation misleads students, so in doubt the package gives none. A message states only confirmed facts:
+// package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables.
+//
+// We can prove that a rule was broken, but not which line is wrong. So a rule supplies only a position in the run, or
+// two if its story has two steps, and [AddPaths] quotes the code that ran around them. In programs that we haven't seen,
+// that path includes the mistake about twice as often as selected lines do, and as often as a backward slice does.
+// A stall or a panic with only one position gets a second one from findNewestCode.
+//
+// # Unwritten code
+//
+// Most graded programs are unfinished, so in every lab [FailedRun.Unwritten] looks for a missing feature before any
+// other cause is considered. It needs no second run. A feature counts as missing only if two conditions hold:
+//
+//   - The run needed the feature, according to its [timeline.Summary]. For example, a server restarted, and no server
+//     saved anything. This condition keeps students from being sent to a later part of the lab.
+//   - The source contains nothing that could do the job, according to package callgraph. For example, no reachable
+//     function calls Save or Encode. This condition distinguishes missing code from code that a bug keeps from
+//     running.
+//
+// The call graph begins at the functions that the tests call, whose names a course can change (entry_points.go). If
+// such a function is unknown, nothing counts as missing from the code that it would reach.
+//
+// Neither condition depends on a test's name or on the starter code that students get. raftFeatureChecks and
+// serviceFeatureChecks list the features in the order in which students should write them. The first missing feature
+// becomes the cause, together with the functions to edit and a single hint, "Write this next".
+//
+// The tests in package acceptance check that no finished program gets such a cause. The variable removedFeatures in
+// that package lists the exceptions, which are planted bugs that delete a whole feature.
+//
+// # Failures of Raft
+//
+// [Find] needs an execution trace, which the grader records by repeating the failed run with instrumented code. The
+// trace lists the executed statements, the changes of variables, and the simulator's records. A trace position is an
+// index into that list, and -1 means "none". Variables named `at`, `from` and `to` hold trace positions. Find works in
+// three phases:
+//
+//  1. A replay walks through the trace (replay.go), maintains a model of the cluster (cluster.go), and passes each
+//     event to the rules (rules_*.go). A rule that detects its mistake reports a finding. So does each wrong step
+//     that package observer sees (observed.go).
+//  2. choose.go drops the findings from which the cluster recovered, and picks the remaining finding that best
+//     explains the violated property.
+//  3. The files lines*.go search the trace for the positions of that finding.
+//
+// Panics and deadlocks are explained mainly from stack traces (rules_faults.go).
+//
+// # Failures of a service
+//
+// A service, such as a key/value store, runs on top of Raft. Its client library is called a clerk.
+//
+// Some mistakes are visible without an execution trace, and [FailedRun.Evident] reports them: a clerk's result that
+// its replies don't support, or a clerk that returned ErrWrongLeader. [FailedRun.FitHints] replaces default hints that
+// don't fit the run, such as hints about clerks in a test without any.
+//
+// Other failures need an execution trace of the service and its clients, without Raft. It holds each server's whole
+// state, from which package keyhistory builds the history of the failing key. That history is the main explanation.
+// [FindInService] adds the first of the following causes that it finds:
+//
+//  1. A law is broken in a way that can cause the failure. One index always delivers the same command. The goroutine
+//     that reads applyCh neither ends nor blocks for good. A handler that calls Start reports success only after its
+//     command was delivered. Only its holder frees a lock, and only one Put succeeds for each version of its key.
+//  2. Raft is stuck: every server that a waiting client reaches calls Start, and receives nothing from Raft for 3
+//     seconds. The reference Raft never counts as stuck.
+//  3. The service does something else that is forbidden: a clerk returns without a reply, or the history has a wrong
+//     step. A lost or repeated write only counts as damage, because the mistake may be elsewhere.
+//  4. A wrong result has a suspicious source: two operations carry the same IDs, or a handler replies without calling
+//     Start. A correct service may do that too, so only the operations in the failure are examined.
+//  5. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits
+//     or a handler loops.
+//
+// In a stall, [FindStuckHandler] then tells why a handler still waits. If a program's first failure needs a trace of
+// Raft, as a deadlock does, the grader records no trace of the service.
+//
+// # Adding a rule
+//
+// First grade a server that has the mistake, to see whether an existing rule already reports it. If none does:
+//
+//  1. Declare the rule and its title in one of the files rules_*.go. termFalls is the shortest example. The fields of
+//     type rule determine when its condition is checked, and its topics (choose.go) determine which failures it can
+//     explain. cluster.go describes the known state of each server, and hints.go contains the hints. The condition may
+//     use only confirmed facts. An unidentified variable reads as 0, so check r.Vote != "" before you compare s.vote
+//     with a server ID.
+//  2. Add the rule to a list in rule.go: to `wrongSteps` if Raft or the lab forbids the behavior, or to `stalls` if a
+//     correct server may show it for a while. If several stalls fit the same topic, the earliest in the list wins.
+//  3. Add a case to ruleCases in rules_test.go, with and without the mistake. script_test.go defines the actions that
+//     a case can use. Run this package's tests.
+//  4. Add the rule's message, with a check against the simulator's trace, to a list such as electionSentences in
+//     grader/internal/acceptance/sentences_*_test.go. sentences_test.go explains the placeholders.
+//     TestEveryRuleHasPatterns in that package detects a missing message, and "make verdicts" runs your check.
+//  5. Plant a bug for the rule in grader/testdata/bugs, and run "make verdicts BUGS=NAME" with the bug's name. Check
+//     that the bug's new row in grader/testdata/verdicts.txt names your rule and the right line.
+package diagnosis

@@ -1,0 +1,110 @@
+package diagnosis
+
+// This file interprets the requests and replies of a service, whose types the student defines.
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/internal/protocol/payload"
+	"github.com/raftlab/raftlab/internal/sim"
+)
+
+// These patterns match the names of a reply's fields.
+var (
+	errorName   = regexp.MustCompile(`(?i)err|status|code$`)
+	successName = regexp.MustCompile(`(?i)^(is)?(ok|success|done|leader)$`)
+	refusalName = regexp.MustCompile(`(?i)wrong|not_?leader|timed?_?out$|retry|fail`)
+)
+
+// scalarsIn returns the fields of a message and of its nested structs, apart from lists and maps.
+func (r *serviceRun) scalarsIn(message *sim.Record) []payload.Field {
+	list, known := r.scalars[string(message.Data)]
+	if known {
+		return list
+	}
+
+	var visit func(v payload.Value)
+	visit = func(v payload.Value) {
+		for _, f := range v.Fields {
+			if f.Value.Text != "" {
+				list = append(list, f)
+			}
+			visit(f.Value)
+		}
+	}
+	for _, v := range r.symptom.Decode(message.Data) {
+		visit(v)
+	}
+	r.scalars[string(message.Data)] = list
+	return list
+}
+
+// scalarIn returns a field of a message in Go's syntax, or "".
+func (r *serviceRun) scalarIn(message *sim.Record, name string) string {
+	return payload.FieldNamed(r.scalarsIn(message), name).Text
+}
+
+// repeats reports whether two RPCs ask for the same thing. It ignores maps, which gob encodes in any order.
+func (r *serviceRun) repeats(a, b *try) bool {
+	if a.operation != nil || b.operation != nil {
+		return a.operation == b.operation
+	}
+	equal := func(x, y payload.Field) bool { return x.Value.Text == y.Value.Text }
+	return a.Name == b.Name && r.groupOf(a.Peer) == r.groupOf(b.Peer) &&
+		slices.EqualFunc(r.scalarsIn(a.Record), r.scalarsIn(b.Record), equal)
+}
+
+// A replyStatus summarizes the fields with which a reply tells how its request went.
+type replyStatus struct {
+	text            string // such as "WrongLeader=false Err=0 "
+	grants, refuses bool   // both are false if the names and values don't tell
+}
+
+func (r *serviceRun) statusOf(c *try) (s replyStatus) {
+	for _, f := range r.scalarsIn(r.Record(c.Answered)) {
+		switch text, isBool := f.Value.Text, f.Value.Kind == "bool"; {
+		case isBool && successName.MatchString(f.Name):
+			s.grants = s.grants || (text == "true" && !strings.HasSuffix(f.Name, "Leader"))
+			s.refuses = s.refuses || text != "true"
+		case isBool && refusalName.MatchString(f.Name):
+			s.refuses = s.refuses || text == "true"
+		case errorName.MatchString(f.Name):
+			isResult := slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, text)
+			s.grants = s.grants || isResult
+			s.refuses = s.refuses || (!isResult && strings.HasPrefix(text, `"Err`))
+		default:
+			continue
+		}
+		s.text += f.Name + "=" + f.Value.Text + " "
+	}
+	return s
+}
+
+// findUsualStatus returns the status of the replies that end most operations, or "". It reveals how a service with its
+// own codes, such as Err=0, says OK.
+func (r *serviceRun) findUsualStatus() string {
+	counts, all := map[string]int{}, 0
+	for _, p := range r.proposals {
+		if c := r.answers[p.answered]; c != nil && c.isAccepted() && p.committed >= 0 {
+			counts[r.statusOf(c).text]++
+			all++
+		}
+	}
+	for text, n := range counts {
+		if 2*n > all {
+			return text
+		}
+	}
+	return ""
+}
+
+// hasResult reports whether the reply to an RPC says that the request was carried out.
+func (r *serviceRun) hasResult(c *try) bool {
+	s := r.statusOf(c)
+	return !s.refuses && (s.grants || (s.text != "" && s.text == r.usualStatus))
+}
+
+// isAccepted reports whether a clerk returned after the reply to c.
+func (c *try) isAccepted() bool { return c.operation != nil && c.operation.answeredTry() == c }

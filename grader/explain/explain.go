@@ -1,0 +1,160 @@
+// Package explain adds explanations to the failures in a grading result. It gets them by repeating runs, and from the
+// static checks of package vet. Explanations never change a verdict or the points.
+//
+// The grade command, batch grading and the website all call the function [Failures], with different [Options]. The
+// function first searches for the cause of each failure: the first step that Raft forbids (a "wrong step"), and its
+// source lines. It then picks the failure that the student should fix first, and adds more evidence to that one only.
+//
+// [AddFindings] adds vet's warnings, which a report shows if all tests pass.
+package explain
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/ranking"
+)
+
+// Options selects the explanations that the function Failures adds. All options except Causes apply only to the
+// failure that the student should fix first.
+type Options struct {
+	// Causes adds a cause to each failure and to each remark that costs no points (advice). The cause is the first
+	// incorrect step of a server, with its source lines. A result of grader.Replay already contains causes.
+	Causes bool
+	// Vet, if not nil, supplies the findings of the static checks. A finding that matches the failure is added as
+	// evidence.
+	Vet Findings
+	// OnReference, if not nil, builds the student's service on top of the reference Raft. The failed test is repeated
+	// with that program, to learn whether the bug is in the service or in the student's Raft.
+	OnReference func() (*grader.Program, error)
+	// Variables adds the servers' variables at the moment of the failure.
+	Variables bool
+	// SamplesVariables finds them faster, but without the exact times of their changes, which only files and --state need.
+	SamplesVariables bool
+	// Report, if not nil, renders the only output that will be made from the result. Finding the variables repeats
+	// the run, so they are left out if that output wouldn't show them.
+	Report func() string
+	// PointOfNoReturn adds the virtual time after which the failure was unavoidable.
+	PointOfNoReturn bool
+
+	// Saved reproduces the failure if the result comes from a saved file or from "grade hunt". Otherwise it is nil.
+	Saved *grader.Reproducer
+	// Batch is set when a whole class is graded. The option Variables then respects the resource limits of batch
+	// grading, and Causes also covers the waived failures, which a course file can make count.
+	Batch *Batch
+	// Work holds the options, such as the number of workers, for the extra runs that PointOfNoReturn requires.
+	Work grader.Options
+}
+
+// Failures adds explanations to the failures in res, which is the result of grading the program p.
+func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
+	isService := p.Lab().Service.Model != ""
+	if o.Causes {
+		search := func(tests *grader.Result) error { return grader.FindCauses(ctx, p, tests) }
+		if err := findCauses(res, isService, search); err != nil {
+			return err
+		}
+	}
+	if o.Causes && o.Batch != nil {
+		if err := grader.FindLatentCauses(ctx, p, res); err != nil {
+			return err
+		}
+	}
+
+	// FixFirst takes the causes into account, so it must run after FindCauses.
+	t := ranking.FixFirst(res)
+	if t == nil {
+		return ctx.Err()
+	}
+	f := t.Failure
+	p, err = o.withSavedLab(p)
+	if err != nil {
+		return err
+	}
+
+	// A lab that shows no hints gets no extra evidence either.
+	if p.Lab().Lab.Hints != 0 {
+		switch {
+		case isService && o.Batch != nil:
+			suggestComparison(res)
+		case isService && stoppedEarly(res) && IsRunaway(p.Lab(), t):
+			// The comparison would take as long as the stalled tests together. Running this test alone still makes it.
+			suggestComparison(res)
+		case isService:
+			compareRafts(ctx, t, o)
+		}
+		addMatchingFinding(f, o.Vet)
+	}
+
+	switch {
+	case !o.wantsVariables(f):
+	case o.Batch != nil:
+		err = o.Batch.addVariables(ctx, p, res)
+	case o.SamplesVariables:
+		f.State, err = grader.SampleState(ctx, p, t)
+	default:
+		f.State, err = grader.FindState(ctx, p, t)
+	}
+
+	if err == nil && o.PointOfNoReturn {
+		f.PointOfNoReturn, err = findPointOfNoReturn(ctx, p, t, o)
+	}
+	return cmp.Or(err, ctx.Err())
+}
+
+// wantsVariables reports whether to find the variables of f.
+func (o Options) wantsVariables(f *grader.Failure) bool {
+	if !o.Variables || o.Report == nil {
+		return o.Variables
+	}
+
+	// If the report omits even the smallest table of variables, it would also omit the real one.
+	f.State = []grader.StateRow{{Field: "x", Values: []string{"0"}, Relevant: true}}
+	withTable := o.Report()
+	f.State = nil
+	return withTable != o.Report()
+}
+
+// moveShownFailureFirst returns the tests of res, reordered to begin with the failure that a report will probably
+// show.
+//
+// The order matters because FindCauses has a limited budget, and guarantees a full search only for the first failure.
+// The report switches to another failure only if FindCauses finds a source line for it.
+func moveShownFailureFirst(res *grader.Result) *grader.Result {
+	first := ranking.ExamineFirst(res)
+	if first == nil {
+		return res
+	}
+	rest := res.Only(func(t *grader.TestResult) bool { return t.Failure != first.Failure })
+	return &grader.Result{Parts: append(Alone(first).Parts, rest.Parts...)}
+}
+
+// withSavedLab returns the program p, set up to run the lab of the saved failure o.Saved. If o.Saved is nil, it
+// returns p unchanged.
+func (o Options) withSavedLab(p *grader.Program) (*grader.Program, error) {
+	if o.Saved == nil {
+		return p, nil
+	}
+	p, _, err := o.Saved.On(p)
+	return p, err
+}
+
+// Alone returns a result that contains only the test t. The result shares t.Failure, so explaining the result also
+// updates t.
+func Alone(t *grader.TestResult) *grader.Result {
+	return &grader.Result{Parts: []grader.PartResult{{Name: t.Part, Tests: []grader.TestResult{*t}}}}
+}
+
+func findPointOfNoReturn(
+	ctx context.Context, p *grader.Program, t *grader.TestResult, o Options,
+) (_ *grader.PointOfNoReturn, err error) {
+	r := o.Saved
+	if r == nil {
+		r, err = p.Reproducer(t)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return grader.FindPointOfNoReturn(ctx, p, r, o.Work)
+}

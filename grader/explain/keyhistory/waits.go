@@ -1,0 +1,274 @@
+package keyhistory
+
+// This file explains an operation that is stuck or slow. The code in which it waits is usually correct, so it is quoted
+// only with evidence against it. Otherwise, the history tells how far the operation got, and when.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim"
+)
+
+// onlyWaits reports whether nothing is wrong with o but the time that it takes: it hasn't returned, or it has returned
+// when the test checks a limit on time. o may be nil.
+func (r *run) onlyWaits(o *operation) bool {
+	switch {
+	case o == nil:
+		return false
+	case o.end < 0:
+		return true
+	}
+	// A test also reports no progress if a client's Puts keep being refused.
+	isRefused := o.isWrite && strings.HasPrefix(o.result, "Err")
+	return o == r.failed && r.failure.Property == check.ClientProgress && !isRefused
+}
+
+// requestsOf returns the RPCs of an operation, without those that only read or store the configuration.
+func (r *run) requestsOf(o *operation) []*call {
+	return slices.DeleteFunc(slices.Clone(o.calls), func(c *call) bool { return !r.storesKeys(c.request.Peer) })
+}
+
+// findSkippedLeader finds a stuck client that keeps sending to a group, but not to its leader.
+func (b *builder) findSkippedLeader() *finding {
+	r, tries := b.failedRow(), b.requestsOf(b.failed)
+	leader, skipping := b.skipsLeader(tries)
+	if r == nil || skipping == nil {
+		return nil
+	}
+
+	// If the clerk changes its state between the tries, that is its choice of the next server.
+	from := skipping[0].sent
+	choice := b.Last(r.node, from, r.at, func(s *statement) bool { return s.MayChangeState() && s.Call("Call") == nil })
+	r.code, r.isContext = append(validPositions(choice), b.findClientDecisions(b.failed, from, r.at)...), true
+	return &finding{row: r, reason: i18n.Sprintf(
+		"%v has been the leader since %s, but %v has sent its last %d requests to other servers.",
+		"%v 从 %s 起一直是领导者，但%v 最近的 %d 个请求都发给了其他服务器。",
+		b.serverName(leader), seconds(b.leadsSince[leader]), r.who, len(skipping))}
+}
+
+// skipsLeader returns a leader that the sender of the tries can reach, and the last tries if all of them went to other
+// servers of its group. The list is nil if there are so few that the sender may simply not have got to the leader yet.
+func (s *scope) skipsLeader(tries []*call) (leader int, skipping []*call) {
+	if len(tries) == 0 {
+		return -1, nil
+	}
+	last := tries[len(tries)-1].request
+	group := s.serversOf(s.groupOf(last.Peer))
+	// A deposed leader that is cut off still considers itself the leader.
+	isReachableLeader := func(server int) bool { return s.leads[server] && !s.IsCut(last.Node, server) }
+	i := slices.IndexFunc(group, isReachableLeader)
+	if i < 0 {
+		return -1, nil
+	}
+
+	leader = group[i]
+	for _, c := range slices.Backward(tries) {
+		peer := c.request.Peer
+		// Even a follower's ErrWrongGroup is a reason to leave the group without asking its leader.
+		isSentAway := s.isSharded() && s.isAnswered(c)
+		isElsewhere := !slices.Contains(group, peer) || isReachableLeader(peer)
+		if isElsewhere || isSentAway || c.request.T < s.leadsSince[leader] {
+			break
+		}
+		skipping = append(skipping, c)
+	}
+	slices.Reverse(skipping)
+
+	const busy = 100 // a clerk without pauses fills the trace with this many in no time
+	isRepeated := len(skipping) >= max(manyTimes, len(group)+1)
+	if !isRepeated || (len(skipping) < busy && s.End-skipping[0].request.T < patience) {
+		return -1, nil
+	}
+	return leader, skipping
+}
+
+// isSenderSuspect reports whether the sender of unanswered tries has a better choice: it doesn't ask the leader, or it
+// keeps asking a group that it can't reach at all. Otherwise, it is right to go on.
+func (s *scope) isSenderSuspect(tries []*call) bool {
+	_, skipping := s.skipsLeader(tries)
+	recent := tries[max(0, len(tries)-manyTimes):]
+	return skipping != nil || every(recent, func(c *call) bool { return c.arrived < 0 })
+}
+
+// findRepeatedAnswer finds a stuck operation that gets the same reply from a leader again and again. If that reply is a
+// result, the clerk should have returned it. If it is a refusal, the handler is suspect, unless Raft never delivered
+// the command.
+func (b *builder) findRepeatedAnswer() *finding {
+	answers := slices.DeleteFunc(b.requestsOf(b.failed), func(c *call) bool { return !c.byLeader || c.returned < 0 })
+	if !b.failed.hasKey || len(answers) == 0 {
+		return nil
+	}
+	last, count := answers[len(answers)-1], 0
+	for _, c := range slices.Backward(answers) {
+		if c.request.Peer != last.request.Peer || !slices.Equal(c.reply.Data, last.reply.Data) {
+			break
+		}
+		count++
+	}
+	const minRepeats = 3 // a handler may take a second to give up
+	if count < minRepeats || b.End-last.reply.T > patience {
+		return nil
+	}
+
+	r, server, reply := b.failedRow(), b.serverName(last.request.Peer), b.formatMessage(last.reply)
+	startsMeanwhile := func(s *exectrace.Start) bool {
+		return b.nodeAt(s.At) == last.request.Peer && last.arrived <= s.At && s.At <= last.answered
+	}
+	skipsRaft := len(b.Log.Starts) > 0 && !slices.ContainsFunc(b.Log.Starts, startsMeanwhile)
+	var reason i18n.Text
+	switch err := b.fieldText(last.reply, "Err"); {
+	case slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, err) && b.isAnswered(last):
+		r.code = b.findClientDecisions(b.failed, b.failed.begin, r.at)
+		reason = i18n.Sprintf("%v answers %d requests of this %s with %s, but %v goes on.",
+			"%[1]v 对这次 %[3]s 的 %[2]d 个请求都回复了 %[4]s，但%[5]v 仍不返回。", server, count, b.failed.method(), reply, r.who)
+	case b.isSharded() && b.isAnswered(last):
+		return nil // the group may be right to refuse, because the shard hasn't arrived
+	case skipsRaft || b.deliveryFor(last) != nil:
+		r.code = slices.Concat(b.findLastCondition(last), b.findReplyWrite(last))
+		reason = i18n.Sprintf("%v is the leader, but answers %d requests of this %s with %s.",
+			"%[1]v 是领导者，却对这次 %[3]s 的 %[2]d 个请求都回复了 %[4]s。", server, count, b.failed.method(), reply)
+	default:
+		return nil
+	}
+	r.isContext = true
+	return &finding{row: r, reason: reason}
+}
+
+// findLoopOnStore finds a stuck controller or clerk that waits for no group. It only keeps asking the store of the
+// configurations, which answers.
+func (b *builder) findLoopOnStore() *finding {
+	o, r, config := b.failed, b.failedRow(), b.newestConfig()
+	if r == nil || !b.isSharded() || (o.hasKey && (config == nil || config.OwnerOf(b.shard) == 0)) {
+		return nil // a clerk is right to wait until its shard has an owner
+	}
+
+	answered := 0
+	for _, c := range o.calls {
+		switch {
+		case b.End-c.request.T > patience:
+		case b.storesKeys(c.request.Peer):
+			return nil
+		case c.returned >= 0 && b.isAnswered(c):
+			answered++
+		}
+	}
+	if answered < manyTimes {
+		return nil
+	}
+
+	r.code, r.isContext = b.findClientDecisions(o, o.begin, r.at), true
+	return &finding{row: r, reason: i18n.Sprintf(
+		"Since %s, %v has sent no request to a group. The store of the configurations has answered it %d times, but its %s goes on.",
+		"从 %s 起，%v 没有向任何组发送请求。保存配置的服务回复了它 %d 次，但它的 %s 仍不返回。",
+		seconds(max(b.End-patience, b.Time(o.begin))), r.who, answered, o.method())}
+}
+
+// findStart returns the call of Start that the handler of c made, or nil. A goroutine that proposes for all handlers
+// doesn't tell which request a command is for.
+func (r *run) findStart(c *call) *exectrace.Start {
+	if c.arrived < 0 {
+		return nil
+	}
+	from, _ := slices.BinarySearchFunc(r.Log.Starts, c.arrived, func(s *exectrace.Start, at int) int { return s.At - at })
+	for _, start := range r.Log.Starts[from:] {
+		if c.answered >= 0 && start.At > c.answered {
+			break
+		}
+		if q := r.RequestAt(start.At); q != nil && q.Sent == c.sent {
+			return start
+		}
+	}
+	return nil
+}
+
+// furthestRequest returns the request that shows how far an operation got: the last one for which a leader called Start,
+// or else the last one that reached a server, preferably a leader. It may be nil.
+func (s *scope) furthestRequest(o *operation) (last *call) {
+	if o.end >= 0 {
+		return s.lastAnswer(o)
+	}
+	for _, c := range slices.Backward(s.requestsOf(o)) {
+		// The next stage of a recent request may simply be after the end of the trace.
+		if c.arrived < 0 || s.End-c.request.T < sim.Second {
+			continue
+		}
+		if start := s.findStart(c); start != nil && start.IsLeader {
+			return c
+		}
+		if last == nil || (c.byLeader && !last.byLeader) {
+			last = c
+		}
+	}
+	return last
+}
+
+// describeStages tells when an operation reached a server, Start, applyCh and its reply. It leaves out each stage that
+// the trace doesn't show, and is empty if there is no request to follow.
+func (s *scope) describeStages(o *operation) i18n.Text {
+	c := s.furthestRequest(o)
+	if c == nil {
+		return i18n.Text{}
+	}
+	at := func(position int) string { return seconds(s.Time(position)) }
+	stages := []i18n.Text{i18n.Sprintf("%v gets a request for it at %s", "%v 在 %s 收到它的一个请求",
+		capitalize(s.serverName(c.request.Peer)), at(c.arrived))}
+
+	var delivered *delivery
+	isUndelivered := false
+	if start := s.findStart(c); start != nil && start.Returned && !start.IsLeader {
+		stages = append(stages, i18n.Sprintf("is refused by Start at %s", "在 %s 被 Start 拒绝", at(start.At)))
+	} else if start != nil {
+		stages = append(stages, i18n.Sprintf("calls Start at %s", "在 %s 调用 Start", at(start.At)))
+		delivered, isUndelivered = s.followStart(start)
+	}
+	if delivered != nil {
+		stages = append(stages, i18n.Sprintf("gets the entry from applyCh at %s", "在 %s 从 applyCh 收到该条目", at(delivered.At)))
+	}
+	if c.answered >= 0 {
+		stages = append(stages, i18n.Sprintf("replies at %s", "在 %s 回复", at(c.answered)))
+	}
+	if n := len(stages); delivered != nil && 0 <= c.answered && c.answered < delivered.At {
+		stages[n-2], stages[n-1] = stages[n-1], stages[n-2] // the handler gave up first
+	}
+
+	text := i18n.Sprintf("%v calls %s at %s. %v.", "%v 在 %[3]s 调用 %[2]s。%[4]v。",
+		capitalize(s.actorName(o.node, o)), o.method(), at(o.begin), listStages(stages))
+	switch {
+	case o.end >= 0:
+		return text.Add(i18n.Sprintf(" The %s returns at %s.", "%s 在 %s 返回。", o.method(), at(o.end)))
+	case isUndelivered:
+		return text.Add(i18n.Sprintf(" By %s, it has not got the entry from applyCh.", "到 %s 为止，它还没有从 applyCh 收到该条目。",
+			seconds(s.End)))
+	case c.answered < 0:
+		return text.Add(i18n.Sprintf(" By %s, it has not replied.", "到 %s 为止，它还没有回复。", seconds(s.End)))
+	}
+	return text
+}
+
+// followStart returns the delivery of a started command to the same server, or nil. isUndelivered is set only if that
+// server has certainly got nothing for the command's index, not even as a part of a snapshot.
+func (r *run) followStart(start *exectrace.Start) (d *delivery, isUndelivered bool) {
+	isUndelivered = start.Returned && len(r.Log.Deliveries) > 0 // without any, the trace may not see applyCh
+	for _, d := range r.Log.Deliveries {
+		if d.Server != r.nodeAt(start.At) || d.At < start.At {
+			continue
+		}
+		if d.Index == start.Index && isSameCommand(d.Command, start.Command) {
+			return d, false
+		}
+		isUndelivered = isUndelivered && d.Index < start.Index && !isUnreadable(d)
+	}
+	return nil, isUndelivered
+}
+
+func listStages(stages []i18n.Text) i18n.Text {
+	last := len(stages) - 1
+	if last == 0 {
+		return stages[0]
+	}
+	return i18n.Sprintf("%v, and %v", "%v，然后%v", i18n.Join(stages[:last], comma), stages[last])
+}

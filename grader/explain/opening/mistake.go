@@ -1,0 +1,57 @@
+package opening
+
+// This file decides whether two findings show the same mistake. Failures and advice are grouped by the same key, so a
+// step that fails a test is not listed as a warning too.
+
+import (
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/internal/check"
+)
+
+// MistakeKey identifies the mistake behind f by its rule and its function, or by the place and the caller of a panic or
+// an exit. It ignores a rule's line within the function, because two runs can break a rule at different lines for one
+// reason. A cause without lines has only its rule. Rules with one title count as the same. The key is "" if nothing is
+// known about the cause.
+//
+// For advice, f is a Failure that has only a Cause.
+func MistakeKey(f *grader.Failure) string {
+	c, leads := f.Cause, Leads(f)
+	switch {
+	case c == nil && leads == nil:
+		return ""
+	case c == nil: // only the history of a key quotes code
+		return f.Property + " " + functionOf(leads[0])
+	case len(c.Lines) == 0:
+		return c.Requirement()
+	case isBareStop(f):
+		return f.Code + " " + Caller(f) // different bugs can fail in the same helper
+	}
+	return c.Requirement() + " " + functionOf(leads[0])
+}
+
+// functionOf identifies the function of l. If that is unknown, the line stands in.
+func functionOf(l Line) string {
+	if l.Function == "" {
+		return l.Place()
+	}
+	return l.File + " " + l.Function
+}
+
+// isBareStop reports whether f is a panic or an exit whose cause only shows where the program stopped.
+func isBareStop(f *grader.Failure) bool {
+	c := f.Cause
+	if c == nil || !c.What.IsZero() || Place(f) != f.Code {
+		return false
+	}
+	return c.Kind == "stop" || f.Property == string(check.NoPanic)
+}
+
+// Caller returns the place of the call that led to a panic or an exit, or "" if the stack has no such frame. The second
+// line of a cause can also be an assignment that explains a bad index.
+func Caller(f *grader.Failure) string {
+	if !isBareStop(f) || len(f.Cause.Lines) < 2 || f.Cause.Lines[1].Role != diagnosis.CallerRole {
+		return ""
+	}
+	return f.Cause.Lines[1].Place()
+}

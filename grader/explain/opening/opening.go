@@ -1,0 +1,245 @@
+// Package opening chooses the sentences with which the explanation of a failure begins.
+//
+// The terminal's report, the website and the HTML replay each draw a failure in their own way, but they must agree on
+// what matters most. A page shows the whole [Opening] without a click, and may fold everything else.
+//
+// An Opening is derived from a failure and never stored. So every result has one, and it can't reveal a line that
+// grader.TestResult.WithoutLines has removed.
+package opening
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/check/propertyname"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
+)
+
+// An Opening is the beginning of a failure's explanation, in reading order. Only Message is always present.
+type Opening struct {
+	Message i18n.Text `json:"message"`
+	// Notes change how the rest should be read. Examples are an error from Decode, and a service's result on the
+	// reference Raft.
+	Notes []i18n.Text `json:"notes,omitempty"`
+
+	Cause *grader.Cause `json:"cause,omitempty"`
+	// Proven is set if Cause is a mistake that led to the failure. Otherwise, Cause is only a place to start looking.
+	Proven bool `json:"proven,omitempty"`
+	// Conclusion is the contradiction in the history of a key. Without one, it sums up the timeline, unless Cause does.
+	Conclusion i18n.Text `json:"conclusion,omitzero"`
+	// Expected and Found are set if they add to the sentences above.
+	Expected i18n.Text `json:"expected,omitzero"`
+	Found    i18n.Text `json:"found,omitzero"`
+	// Observation is the first piece of evidence, such as a finding of vet, unless that is among the Notes.
+	Observation i18n.Text `json:"observation,omitzero"`
+
+	// Code is the code to quote below the sentences.
+	Code []Quote `json:"code,omitempty"`
+	// Line is the line that an editor should open.
+	Line *Line `json:"line,omitempty"`
+	// Property names the failed check. It is empty if the grader itself failed.
+	Property i18n.Text `json:"property,omitzero"`
+}
+
+// Of returns the opening of f.
+func Of(f *grader.Failure) Opening {
+	o := Opening{
+		Message: f.Message, Notes: append(Withheld(f), Notes(f)...), Cause: f.Cause, Proven: f.Cause.IsProven(),
+		Conclusion: conclusion(f), Code: Code(f, false), Line: parsePlace(Place(f)), Property: property(f),
+	}
+	if lines := Leads(f); lines != nil && o.Line != nil {
+		o.Line.Function = lines[0].Function
+	}
+	if o.Line != nil {
+		o.Line.Panics = f.Property == string(check.NoPanic) && Place(f) == f.Code
+	}
+	if len(f.Evidence) > 0 && !slices.Contains(f.KeyEvidence, f.Evidence[0]) {
+		o.Observation = f.Evidence[0]
+	}
+
+	// The clients' operations and a panic's stack have their own sections.
+	hasSection := len(f.History) > 0 || f.StuckOperation != 0 || f.Kind == check.Fault
+	if NeedsDifference(f) && !MessageHasFound(f) && !hasSection {
+		o.Expected, o.Found = f.Expected, f.Found
+	}
+	return o
+}
+
+// Withheld returns the sentences about what the sandbox withheld from the given failing runs. They come before all
+// other notes, because such a failure may be no bug.
+func Withheld(failures ...*grader.Failure) (list []i18n.Text) {
+	const mostSentences, mostNames = 3, 7
+	var listed, others []string
+	for _, f := range failures {
+		for _, w := range f.Withheld {
+			switch {
+			case slices.Contains(list, w.Text()):
+			case len(list) < mostSentences:
+				list, listed = append(list, w.Text()), append(listed, w.Name)
+			case !slices.Contains(listed, w.Name) && !slices.Contains(others, w.Name):
+				others = append(others, w.Name)
+			}
+		}
+	}
+	if list == nil {
+		return nil
+	}
+
+	if len(others) > mostNames {
+		others = append(others[:mostNames], "…")
+	}
+	if others != nil {
+		list = append(list, i18n.Sprintf("It also differs for %s.", "它对这些的处理也不同：%s。", strings.Join(others, ", ")))
+	}
+	return slices.Insert(list, 0, i18n.New(
+		"The sandbox differs from go test in a way that may have caused a failure:",
+		"沙箱与 go test 有一处不同，失败可能由此造成："))
+}
+
+// Notes returns the notes of f's opening, except those about what the sandbox withheld.
+func Notes(f *grader.Failure) []i18n.Text {
+	list := slices.Clone(f.KeyEvidence)
+	if f.Cause != nil && f.Cause.Kind == "unrelated" {
+		list = append(list, i18n.New("The broken rule may not be the cause of this failure.", "这次失败未必是违反这条规则造成的。"))
+	}
+
+	// A proven cause with lines needed nothing else. A program that was stopped may not have used its variables yet.
+	wasStopped := f.Kind == check.Fault || f.Property == string(check.Work)
+	if !wasStopped && (!f.Cause.IsProven() || f.Cause.Lines == nil) {
+		list = append(list, f.Unread...)
+	}
+	switch {
+	case f.Kind == check.Engine:
+		list = append(list, i18n.New("The grader failed, not your code.", "评分器出错，不是你的代码有问题。"))
+	case f.Property == string(check.NoSharedVariable):
+		// The program shares a package variable between nodes, which the sandbox doesn't support.
+		list = append(list, i18n.New("This wrong answer may not be your fault.", "回复有误，但不一定是你的问题。"))
+	}
+	return list
+}
+
+func conclusion(f *grader.Failure) i18n.Text {
+	if h := f.KeyHistory; h != nil {
+		for _, row := range h.Rows {
+			if !row.Mark.IsZero() {
+				return row.Mark
+			}
+		}
+	}
+	if f.Cause != nil && !f.Cause.What.IsZero() {
+		return i18n.Text{}
+	}
+	return f.Conclusion
+}
+
+func property(f *grader.Failure) i18n.Text {
+	if f.Kind == check.Engine {
+		return i18n.Text{}
+	}
+
+	name := propertyname.Of(f.Property)
+	if wording.CitesPaper(f) {
+		name = name.Add(i18n.Sprintf(", %s of the Raft paper", "，见 Raft 论文 %s", f.Section))
+	}
+	if f.Property == string(check.Linearizability) {
+		name = name.Add(i18n.New(
+			": clients must get the results that a single server would give",
+			"：客户端得到的结果必须像是只有一台服务器在回复"))
+	}
+	return name
+}
+
+// Place returns the most relevant position in the student's code, such as "raft/raft.go:42", or "" if none is known.
+// It is always the statement that a sentence is about. Other code may be quoted, but gets no mark.
+func Place(f *grader.Failure) string {
+	lines := Leads(f)
+	isFromHistory := CauseLines(f.Cause) == nil && !ShowsStall(f)
+	switch {
+	case lines == nil:
+		return StoppedAt(f)
+	case isFromHistory && (conclusion(f).IsZero() || lines[0].rank > 1):
+		return ""
+	case !isFromHistory && hasOnlyLines(f):
+		return ""
+	}
+	return lines[0].Place()
+}
+
+// StoppedAt returns the position at which the program was stopped, or "" if that says nothing about the failure. Busy
+// clerks make Raft do most of a service's work, so the budget for work usually runs out in a correct Raft.
+func StoppedAt(f *grader.Failure) string {
+	isInRaft := courseyear.IsFolderOf(path.Base(path.Dir(f.Code)), "raft")
+	if f.Servers > 0 && f.Property == string(check.Work) && isInRaft {
+		return ""
+	}
+	return f.Code
+}
+
+// hasOnlyLines reports whether the cause of a service's failure has no sentence, and only shows the code that waited or
+// answered.
+func hasOnlyLines(f *grader.Failure) bool {
+	c := f.Cause
+	return f.Servers > 0 && c != nil && c.What.IsZero() && (c.IsStall() || c.Kind == "answer")
+}
+
+// Leads returns the lines of f's cause, or else those of a flood's path or of the history of its key. The paths of a
+// stall replace that history, which may be about another server.
+func Leads(f *grader.Failure) []Line {
+	lines := CauseLines(f.Cause)
+	switch {
+	case lines != nil:
+	case !ShowsStall(f):
+		lines = historyLines(f)
+	case isFlood(f):
+		lines = mainLines(pathsOf(f.Activity[0], nil)...)
+	}
+	slices.SortStableFunc(lines, func(a, b Line) int { return cmp.Compare(a.rank, b.rank) })
+	return lines
+}
+
+func parsePlace(place string) *Line {
+	colon := strings.LastIndexByte(place, ':')
+	n, err := strconv.Atoi(place[colon+1:])
+	if colon < 1 || err != nil || n < 1 {
+		return nil
+	}
+	return &Line{File: place[:colon], Line: n}
+}
+
+// NeedsDifference reports whether a short report should show f.Expected and f.Found. They add little once the cause is
+// known, unless they contain the clients' operations or the numbers of an exceeded budget.
+func NeedsDifference(f *grader.Failure) bool {
+	c := f.Cause
+	hasReason := f.Unfinished || (c != nil && len(c.Lines) > 0 && !c.What.IsZero())
+	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
+}
+
+// MessageHasFound reports whether f's message already contains f.Found, as the message about an exceeded limit does.
+func MessageHasFound(f *grader.Failure) bool {
+	return len(f.History) == 0 && !f.Found.IsZero() && strings.Contains(f.Message.En, f.Found.En)
+}
+
+// OtherEvidence returns the evidence of f that is not among the notes of its opening.
+func OtherEvidence(f *grader.Failure) []i18n.Text {
+	isNote := func(e i18n.Text) bool { return slices.Contains(f.KeyEvidence, e) }
+	return slices.DeleteFunc(slices.Clone(f.Evidence), isNote)
+}
+
+// LastOperation returns the index in f.History of the operation that returned last. This operation contradicts the
+// earlier ones.
+func LastOperation(f *grader.Failure) int {
+	last := 0
+	for i, o := range f.History {
+		if o.Return > f.History[last].Return {
+			last = i
+		}
+	}
+	return last
+}

@@ -1,0 +1,87 @@
+package explain
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/check"
+)
+
+func TestBatchSuggestsTheReferenceRaft(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		raft    grader.Raft
+		servers int
+		code    string
+		notes   int
+	}{
+		{"the student's Raft", "", 3, "kv/server.go:7", 1},
+		{"no quoted code", "", 3, "", 0},
+		{"the reference Raft", grader.ReferenceRaft, 3, "kv/server.go:7", 0},
+		{"no Raft", "", 1, "kv/server.go:7", 0},
+	} {
+		f := &grader.Failure{Property: string(check.NoPanic), Servers: c.servers, Code: c.code}
+		res := Alone(&grader.TestResult{Failure: f})
+		res.Raft = c.raft
+		suggestComparison(res)
+		if len(f.KeyEvidence) != c.notes {
+			t.Errorf("%s: got %v, want %d notes", c.name, f.KeyEvidence, c.notes)
+		}
+	}
+}
+
+func TestRaftIsNamedOnlyWithEvidence(t *testing.T) {
+	panics := string(check.NoPanic)
+	for _, c := range []struct {
+		name    string
+		failure grader.Failure
+		want    bool
+	}{
+		{"Raft delivers nothing", grader.Failure{Cause: &grader.Cause{Rule: "raft-silent"}}, true},
+		{"Raft delivers other commands", grader.Failure{Cause: &grader.Cause{Rule: "commands-differ"}}, true},
+		{"a panic in Raft", grader.Failure{Property: panics, Code: "src/raft1/log.go:7"}, true},
+		{"a panic in the service", grader.Failure{Property: panics, Code: "src/kvraft1/server.go:7"}, false},
+		{"a stall in Raft", grader.Failure{Property: string(check.ClientProgress), Code: "src/raft1/log.go:7"}, true},
+		{"a busy service, stopped in Raft", grader.Failure{Property: string(check.Work), Code: "src/raft1/log.go:7"}, false},
+		{"a handler's mistake", grader.Failure{Cause: &grader.Cause{Rule: "not-awaited"}}, false},
+		{"a stall without a cause", grader.Failure{Property: string(check.ClientProgress)}, false},
+	} {
+		result := &grader.TestResult{Failure: &c.failure}
+		notePassOnReference(result, 3)
+		if got := c.failure.Evidence != nil; got != c.want {
+			t.Errorf("%s: a pass on the reference Raft gets a note is %t, want %t", c.name, got, c.want)
+		}
+		if advice := comparisonAdvice(result).En; strings.Contains(advice, "your Raft") != c.want {
+			t.Errorf("%s: got %q, want that it names Raft is %t", c.name, advice, c.want)
+		}
+	}
+}
+
+func TestOnlyTheSameFailureOnTheReferenceRaftPointsToTheService(t *testing.T) {
+	slow := grader.Failure{Property: string(check.ClientProgress)}
+	stuck := grader.Failure{Property: string(check.ClientProgress), StuckOperation: 1}
+	for onReference, want := range map[*grader.Failure]int{&slow: 1, &stuck: 0} {
+		result := &grader.TestResult{Failure: new(slow)}
+		noteFailureOnReference(result, onReference)
+		if got := result.Failure.KeyEvidence; len(got) != want {
+			t.Errorf("stuck operation %d: got %v, want %d notes", onReference.StuckOperation, got, want)
+		}
+	}
+}
+
+func TestAPlaceInTheServiceNeedsNoComparison(t *testing.T) {
+	for place, want := range map[string]bool{"src/kvraft1/server.go:7": false, "src/raft1/log.go:7": true, "": true} {
+		isBuilt := false
+		build := func() (*grader.Program, error) {
+			isBuilt = true
+			return nil, errors.ErrUnsupported
+		}
+		f := &grader.Failure{Property: string(check.ClientProgress), Servers: 3, Code: place}
+		compareRafts(t.Context(), &grader.TestResult{Failure: f}, Options{OnReference: build})
+		if isBuilt != want {
+			t.Errorf("with the place %q, building on the reference Raft is %t, want %t", place, isBuilt, want)
+		}
+	}
+}

@@ -1,0 +1,42 @@
+package export
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/explain/advice"
+)
+
+// hasCustomAdvice reports whether the package's caller wrote or changed t.Advice. Such advice is shown as it is, because
+// the kinds of its mistakes are unknown.
+func (t *Test) hasCustomAdvice() bool { return !slices.Equal(t.Advice, t.originalAdvice) }
+
+// selectAdvice returns the advice to show for each of s.Tests. Like the terminal's report, it mentions each kind of
+// mistake only once. Hidden tests get no advice here, and don't affect the advice for other tests.
+func (s *Sheet) selectAdvice() [][]string {
+	findings := make([]advice.Findings, len(s.Tests))
+	for i, t := range s.Tests {
+		if !t.hasCustomAdvice() && !(t.Hidden && s.Secret) {
+			findings[i] = t.findings
+		}
+	}
+
+	lines := advice.Select(findings, s.Lang)
+	for i, t := range s.Tests {
+		if t.hasCustomAdvice() && !(t.Hidden && s.Secret) {
+			lines[i] = t.Advice
+		}
+	}
+	return lines
+}
+
+// writeAdvice writes the Markdown sections with the remarks that cost no points, if there are any.
+func (s *Sheet) writeAdvice(p *limitedPage) {
+	var items []string
+	for i, lines := range s.selectAdvice() {
+		for _, line := range lines {
+			items = append(items, s.Tests[i].ID()+": "+line)
+		}
+	}
+	p.putList(advice.Heading().In(s.Lang), items)
+	p.putList(extraHeading.In(s.Lang), s.Further)
+}

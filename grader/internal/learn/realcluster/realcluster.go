@@ -1,0 +1,155 @@
+// Package realcluster adds a program to a learner's folder, so that "go run ." runs their Raft as real processes.
+//
+// The folder lab holds that program, laid out as in the learner's folder. Its packages labrpc, labgob and tester are a
+// real network and disk, which replace the skeleton's stubs. Its packages raft and kv stand for the learner's code, and
+// are never handed out.
+//
+// The program isn't part of the labs' skeletons, because the browser's grader embeds those, and the website stores one
+// with each draft. It is added when a folder reaches a disk: by grade init, and by the website's downloads.
+package realcluster
+
+import (
+	"embed"
+	"go/format"
+	"hash/fnv"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/labs/kit"
+)
+
+//go:embed lab/*.go lab/labgob/*.go lab/labrpc/*.go lab/tester/*.go readme
+var embedded embed.FS
+
+// Module is the Go module of a folder that starts from our skeletons.
+const Module = "raftlab.example/lab"
+
+const (
+	labImport = "github.com/raftlab/raftlab/grader/internal/learn/realcluster/lab"
+
+	// MarkerFile exists only in folders that have the program.
+	MarkerFile = "labrpc/serve.go"
+	// StoreFile needs the learner's package kv.
+	StoreFile = "store.go"
+)
+
+// StubHashes has the FNV-1a hashes of the stubs that the program replaces, in each version that was released.
+var StubHashes = map[string][]uint32{
+	"labgob/labgob.go": {0x9ea41225, 0x4aaa8147, 0x7a4a8046},
+	"labrpc/labrpc.go": {0xb74e47cf, 0x7fe12b24},
+	"tester/tester.go": {0x2d21cd10, 0xffa36a74, 0xd4085557},
+}
+
+// Program returns the program's Go files by their paths in a learner's folder.
+func Program() map[string]string {
+	imports := strings.NewReplacer(labImport, Module, kit.Import, Module)
+	files := make(map[string]string)
+	for _, name := range slices.Concat(must(fs.Glob(embedded, "lab/*.go")), must(fs.Glob(embedded, "lab/*/*.go"))) {
+		code := imports.Replace(string(must(embedded.ReadFile(name))))
+		files[strings.TrimPrefix(name, "lab/")] = string(must(format.Source([]byte(code)))) // sorts the imports
+	}
+	return files
+}
+
+// A Readme is the text for one of a folder's READMEs.
+type Readme struct {
+	Head    string `json:"head"`    // begins the file if the folder lacks it
+	Section string `json:"section"` // is appended to the file
+}
+
+// Readmes returns the English and the Chinese text by file name.
+func Readmes() map[string]Readme {
+	const heading = "\n## "
+	readmes := make(map[string]Readme)
+	for _, name := range must(fs.Glob(embedded, "readme/*")) {
+		head, section, _ := strings.Cut(string(must(embedded.ReadFile(name))), heading)
+		readmes[path.Base(name)] = Readme{head, heading + section}
+	}
+	return readmes
+}
+
+// IsLabFolder reports whether the files come from one of our skeletons, and not from a course's repository.
+func IsLabFolder(folder map[string]string) bool {
+	isOurModule := modfile.ModulePath([]byte(folder["go.mod"])) == Module
+	return isOurModule && hasPackage(folder, "raft") && hasPackage(folder, "raftapi")
+}
+
+// Additions returns the files to write into a lab's folder, so that it has the whole program. Nothing that the learner
+// wrote is lost: the result only replaces untouched stubs, and extends the READMEs. If a learner's file is in the way,
+// the error names it.
+//
+// withCluster in site/src/storage/realCluster.ts does the same for the website's downloads.
+func Additions(folder map[string]string) (map[string]string, error) {
+	additions := Program()
+	// Without kvapi, a package kv isn't our lab, but the learner's or a course's own design.
+	if !hasPackage(folder, "kv") || !hasPackage(folder, "kvapi") {
+		delete(additions, StoreFile)
+	}
+
+	// A learner who has the program may have changed, renamed or deleted its files. But the lab kv may be new, and
+	// "Start over" on the website brings the stubs back.
+	if _, ok := folder[MarkerFile]; ok {
+		maps.DeleteFunc(additions, func(name, _ string) bool {
+			code, exists := folder[name]
+			isNeeded := isStub(name, code) || (name == StoreFile && !exists)
+			return !isNeeded
+		})
+		return additions, nil
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(folder)) {
+		_, isReplaced := additions[name]
+		isInMainPackage := path.Dir(name) == "." && path.Ext(name) == ".go"
+		if (isReplaced || isInMainPackage) && !isStub(name, folder[name]) {
+			return nil, errInTheWay(name)
+		}
+	}
+
+	for name, readme := range Readmes() {
+		text, ok := folder[name]
+		if !ok {
+			text = readme.Head
+		}
+		additions[name] = text + readme.Section
+	}
+	return additions, nil
+}
+
+func errInTheWay(name string) error {
+	if StubHashes[name] != nil {
+		return i18n.Errorf("the program for \"go run .\" must replace %s, but you have changed that file. "+
+			"Move your additions into another file of that package, delete %[1]s, and try again",
+			"“go run .” 的程序需要替换 %s，但你修改过这个文件。请把你添加的代码移到同一个包的另一个文件里，删除 %[1]s，然后重试", name)
+	}
+	return i18n.Errorf("your file %s conflicts with the program for \"go run .\". Move it to another folder, and try again",
+		"你的文件 %s 与 “go run .” 的程序冲突。请把它移到别的文件夹，然后重试", name)
+}
+
+func isStub(name, code string) bool {
+	hash := fnv.New32a()
+	hash.Write([]byte(strings.ReplaceAll(code, "\r\n", "\n"))) // Git on Windows changes the line endings
+	return slices.Contains(StubHashes[name], hash.Sum32())
+}
+
+func hasPackage(folder map[string]string, dir string) bool {
+	for name := range folder {
+		if path.Dir(name) == dir && path.Ext(name) == ".go" {
+			return true
+		}
+	}
+	return false
+}
+
+// must is for operations on the embedded files, which can't fail.
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}

@@ -1,0 +1,143 @@
+package repair
+
+// This file reduces a failure to what a learner should see.
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/internal/check/propertyname"
+	"github.com/raftlab/raftlab/internal/i18n"
+)
+
+// A Brief explains a failed exam in a few lines. The terminal and the website show it, and the details on request.
+type Brief struct {
+	// Rule names the broken rule, or else the failed test. It has no period.
+	Rule i18n.Text `json:"rule"`
+	// Sentence tells what happened.
+	Sentence i18n.Text `json:"sentence"`
+	// Lines has the lines of one of the exam's functions that led to the failure, if they are known.
+	Lines []opening.Line `json:"lines,omitempty"`
+	// Details is the whole failure, without the code that the learner hasn't met.
+	Details *opening.Failure `json:"details"`
+	// CanRepeat is the result of [CanRepeat].
+	CanRepeat bool `json:"canRepeat"`
+}
+
+// maxBriefLines leaves room for the sentences on a screen of 24 rows.
+const maxBriefLines = 8
+
+// laterFile is the file that has the code of the steps after an exam.
+const laterFile = "later.go"
+
+// Summarize explains the failed test of an exam that asks for the given functions.
+func Summarize(t *grader.TestResult, functions []string) Brief {
+	f := quotingOnly(t.Failure, func(file string) bool { return path.Base(file) != laterFile })
+	b := Brief{Rule: ruleOf(t), Sentence: f.Message, Details: opening.ForPage(f), CanRepeat: CanRepeat(t)}
+	if c := f.Cause; c != nil && !c.What.IsZero() && (c.IsProven() || c.IsStall()) {
+		b.Sentence = c.What // the quoted lines belong to this sentence
+	}
+	b.Lines = linesIn(b.Details.Opening.Code, functions)
+	return b
+}
+
+func ruleOf(t *grader.TestResult) i18n.Text {
+	f := t.Failure
+	id, mistake, _ := diagnosis.Summarize(f.Cause)
+	switch {
+	case f.Property == propertyname.RaceFreedom:
+		return i18n.New("The server has a data race", "服务器存在数据竞争")
+	case IsScript(t):
+		return i18n.Sprintf("The server breaks this rule: %v", "服务器违反了这条规则：%v", t.Title)
+	case id != "" && (f.Cause.IsProven() || f.Cause.Kind == "harmless"):
+		return mistake
+	}
+	return i18n.Sprintf("The server fails the test %s/%s: %v", "服务器没有通过测试 %s/%s：%v", t.Part, t.Name, t.Title)
+}
+
+// linesIn returns the quoted lines of one of the functions. It prefers the function with the mistake's line, and keeps
+// the lines that lead up to that line.
+func linesIn(quotes []opening.Quote, functions []string) []opening.Line {
+	own := slices.DeleteFunc(opening.Lines(quotes), func(l opening.Line) bool {
+		outer, _, _ := strings.Cut(l.Function, ".") // a closure has a name such as "replicate.func1"
+		return l.Text == "" || !slices.Contains(functions, outer)
+	})
+	if len(own) == 0 {
+		return nil
+	}
+
+	main := own[max(0, slices.IndexFunc(own, func(l opening.Line) bool { return l.IsPlace }))]
+	var lines []opening.Line
+	for _, l := range slices.Concat([]opening.Line{main}, own) {
+		isListed := slices.ContainsFunc(lines, func(other opening.Line) bool { return other.Line == l.Line })
+		if l.Function == main.Function && !isListed {
+			l.AlsoRan, l.BeginsPath = nil, false
+			lines = append(lines, l)
+		}
+	}
+	slices.SortFunc(lines, func(a, b opening.Line) int { return a.Line - b.Line })
+
+	at := slices.IndexFunc(lines, func(l opening.Line) bool { return l.Line == main.Line })
+	end := min(len(lines), max(at+1, maxBriefLines))
+	return lines[max(0, end-maxBriefLines):end]
+}
+
+// quotingOnly returns a copy of a failure that quotes only the files for which isShown is true.
+func quotingOnly(whole *grader.Failure, isShown func(file string) bool) *grader.Failure {
+	f := *whole
+	shownPlace := func(place string) string {
+		if file, _, _ := strings.Cut(place, ":"); isShown(file) {
+			return place
+		}
+		return ""
+	}
+
+	f.Code = shownPlace(f.Code)
+	f.Steps = slices.Clone(f.Steps)
+	for i, step := range f.Steps {
+		f.Steps[i].Code, f.Steps[i].Built = shownPlace(step.Code), shownPlace(step.Built)
+	}
+	f.Activity = slices.Clone(f.Activity)
+	for i, a := range f.Activity {
+		f.Activity[i].Paths = shownPaths(a.Paths, isShown)
+		f.Activity[i].Waits = only(a.Waits, func(w activity.Wait) bool { return isShown(w.At.File) })
+	}
+	if f.Cause == nil {
+		return &f
+	}
+
+	cause := *f.Cause
+	cause.Others = nil
+	cause.Lines = only(cause.Lines, func(l diagnosis.Line) bool { return isShown(l.File) })
+	cause.Paths = shownPaths(cause.Paths, isShown)
+	f.Cause = &cause
+	if cause.Lines == nil && cause.What.IsZero() {
+		f.Cause = nil
+	}
+	return &f
+}
+
+func shownPaths(paths []activity.Path, isShown func(file string) bool) (shown []activity.Path) {
+	for _, p := range paths {
+		p.Lines = only(p.Lines, func(l activity.SourceLine) bool { return isShown(l.File) })
+		if p.Lines != nil {
+			shown = append(shown, p)
+		}
+	}
+	return shown
+}
+
+// only returns the matching items in a new slice, which is nil if there are none.
+func only[T any](items []T, matches func(T) bool) (list []T) {
+	for _, item := range items {
+		if matches(item) {
+			list = append(list, item)
+		}
+	}
+	return list
+}
