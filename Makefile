@@ -100,8 +100,8 @@ SITE_TEST = $(MAKE) edge && cd site && npm run --silent test:json --
 RENAMED_TEST = TestRenamedDesignsAreNotAccused
 RACES_TEST = TestValidProgramsHaveNoRaces
 STEP_lint = $(MAKE) -j2 -k lint typecheck
-STEP_command = $(WITH_CPU) ./cmd/grade
-STEP_packages = $(WITH_CPU) $$($(GO) list -e ./... | grep -v -e /cmd/grade$$ -e /acceptance$$)
+STEP_command = $(WITH_CPU) ./grader/cli
+STEP_packages = $(WITH_CPU) $$($(GO) list -e ./... | grep -v -e /grader/cli$$ -e /acceptance$$)
 STEP_verdicts = $(TABLE) -json
 STEP_acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip ^TestVerdicts$$
 STEP_renamed = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RENAMED_TEST)$$
@@ -165,7 +165,7 @@ fmt: site/node_modules ## format all files
 cross: ## compile and vet the command for other systems
 	@for t in windows/amd64 darwin/arm64 linux/arm64; do \
 		echo $$t; GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) build -o /dev/null ./cmd/grade || exit 1; \
-		GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) vet ./cmd/grade ./internal/command/cli ./internal/command/student ./internal/command/instructor \
+		GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) vet ./grader/cli/... \
 			./grader/batch ./grader/build ./grader/submission || exit 1; done
 
 ## The website
@@ -209,12 +209,12 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 ## Generated files
 .PHONY: golden reports verdicts player pictures clean
 
-# The scripts of cmd/grade print the stored reports and the clinic's studies, so those come first.
+# The scripts of grader/cli print the stored reports and the clinic's studies, so those come first.
 golden: reports ## rewrite the expected outputs in testdata and in the guides
 	$(GO_TEST) ./raft ./grader/submission -update
 	$(GO_TEST) ./grader/batch -run '^Test(UploadCases|RealMoodleFiles|RefusedTablesAndSettings|WordingOfQuestionsAboutTables)$$' -update
 	$(GO_TEST) ./grader/internal/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
-	$(GO_TEST) ./cmd/grade -run '^Test(Scripts|Tour|Guides)$$' -update
+	$(GO_TEST) ./grader/cli -run '^Test(Scripts|Tour|Guides)$$' -update
 
 # Only the packages that import internal/dev/golden know the flag -update.
 EXPLAINING = $$(git grep --untracked -l internal/dev/golden\" grader/report grader/explain | sed 's|\(.*\)/.*|./\1|' | uniq)

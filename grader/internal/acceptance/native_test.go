@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/live"
+	"github.com/raftlab/raftlab/grader/debug"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -42,7 +42,7 @@ test(freezes)`)},
 
 func checkNativeRun(t *testing.T, lab *grader.Lab, dir string, run grader.Run) {
 	t.Helper()
-	s, err := live.Prepare(t.Context(), lab, submission.Source{Dir: dir}, run,
+	s, err := debug.Prepare(t.Context(), lab, submission.Source{Dir: dir}, run,
 		build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)

@@ -24,7 +24,7 @@ var layers = []struct{ name, folders string }{
 		grader/explain/racedetector grader/explain/roles grader/explain/sampler grader/explain/shards
 		grader/explain/timeline`},
 	{"explanation", "grader/explain"},
-	{"front ends", `grader/report grader/batch grader/debug grader/live grader/explain/race internal cmd wasm
+	{"front ends", `grader/report grader/batch grader/debug grader/debug grader/explain/race internal cmd wasm
 		grader/internal/courselabs grader/internal/gotest grader/internal/progress`},
 }
 

@@ -18,7 +18,7 @@ import (
 const LongAttr = "long"
 
 // Long skips the test if -short is set. Each helper that compiles a student's server calls Long, so a new test that
-// uses such a helper is skipped automatically. Only the smoke tests in cmd/grade/testdata/tour compile servers with
+// uses such a helper is skipped automatically. Only the smoke tests in grader/cli/testdata/tour compile servers with
 // -short.
 func Long(t testing.TB) {
 	t.Helper()

@@ -19,5 +19,5 @@ func init() {
 		text = "grade：地址空间的上限（ulimit -v）太低：现在是 %d KiB，需要 %d KiB\n"
 	}
 	fmt.Fprintf(os.Stderr, text, limit.Cur>>10, requiredBytes>>10)
-	os.Exit(4) // the value of cli.ExitInternal
+	os.Exit(4) // the value of session.ExitInternal
 }

@@ -1,5 +1,5 @@
 // The state of an opened checkout: its labs, the running tests and the report. It lives only in memory, apart from
-// the learner's stored lab files. The grader detects the labs and writes the report (wasm/grader/checkout.go).
+// the learner's stored lab files. The grader detects the labs and writes the report (grader/web/checkout.go).
 import { tick } from 'svelte';
 import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
 import type { Lang } from '../base/lang.ts';

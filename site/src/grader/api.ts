@@ -1,4 +1,4 @@
-// The types of the messages that the website exchanges with the grader (wasm/grader/main.go) and the Go compiler,
+// The types of the messages that the website exchanges with the grader (grader/web/main.go) and the Go compiler,
 // which both run in web workers. This file also re-exports the types that `make golden` generates from Go.
 
 import type {

@@ -4,7 +4,7 @@ import { engine } from '../../../internal/sandbox/host/engine_js.mjs';
 // Go's loader defines the global class Go.
 import '../../public/wasm/wasm_exec.js';
 
-/** The functions that wasm/grader/main.go exposes to JavaScript, by name. */
+/** The functions that grader/web/main.go exposes to JavaScript, by name. */
 interface GraderApi {
   [name: string]: (...args: unknown[]) => unknown;
 }

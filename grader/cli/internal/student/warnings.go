@@ -1,0 +1,111 @@
+package student
+
+// This file adds warnings to a result: data races and the findings of grade vet. Finding races takes additional runs,
+// so the student gets to see a failure first.
+
+import (
+	"context"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/cli/internal/screen"
+	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// findWarnings adds data races to res. If all visible tests passed, it also adds the findings of grade vet.
+func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grader.Result, run *report.LiveProgress) error {
+	if g.reference {
+		return nil
+	}
+	if err := grader.FindRaces(ctx, p, res, g.options(run)); err != nil {
+		return err
+	}
+	if shown, _ := g.visibleResult(res); shown.Status == grader.Passed {
+		explain.AddFindings(g.lab, res, explain.FindingsIn(ctx, p.Lab(), g.source, build.Options{}))
+	}
+	return ctx.Err()
+}
+
+// defersWarnings reports whether to show a failure before searching for data races. If a test failed, the student
+// normally shouldn't have to wait for that search. But the search must come first if the report depends on it: a
+// verbose report lists the races, and a course file can make them cost points.
+func (g *grading) defersWarnings(res *grader.Result, verbose bool) bool {
+	shown, _ := g.visibleResult(res)
+	return shown.Status == grader.Failed && !verbose && !g.enforcesAdvice()
+}
+
+// enforcesAdvice reports whether the course file lets a data race cost points.
+func (g *grading) enforcesAdvice() bool {
+	return g.course != nil && len(g.course.Tests.EnforceAdvice) > 0
+}
+
+// showResult finds the warnings and prints the report. It returns the result as the student may see it, and the number
+// of tests that the course file hides. Its error sets the exit code.
+func (c *Commands) showResult(
+	ctx context.Context, g *grading, p *grader.Program, res *grader.Result, o report.Options, run *report.LiveProgress,
+) (shown *grader.Result, hidden int, err error) {
+	later := g.defersWarnings(res, o.Verbose)
+	shown, _ = g.visibleResult(res)
+	if t := report.FixFirst(shown); later && t != nil && !c.JSON && session.IsTerminal(c.Stderr) {
+		// The report must wait for the search for data races, because it lists them. Show the first cause meanwhile.
+		run.FirstCause(t)
+	}
+
+	err = g.findWarnings(ctx, p, res, run)
+	run.Stop()
+	if err != nil && !later {
+		return nil, 0, c.endWithoutVerdict(run, err)
+	}
+
+	// A student who interrupts the search still gets the report of the failures.
+	shown, hidden = g.visibleResult(res)
+	end := report.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab}
+	if hidden > 0 && res.Status != grader.NotGraded {
+		end.Remark = c.totalLine(g, res)
+	}
+	c.FinalReport(o, end).Result(withElapsed(shown, time.Since(c.Started)))
+	if err != nil {
+		return nil, 0, session.NoVerdict(err)
+	}
+	return shown, hidden, nil
+}
+
+// withElapsed returns a copy of res for a report that states how long the student waited. The result's own total omits
+// the start-up, the explanations and the warnings.
+func withElapsed(res *grader.Result, elapsed time.Duration) *grader.Result {
+	shown := *res
+	shown.Timing.Total = elapsed
+	return &shown
+}
+
+// addRaces searches for data races after "grade watch" has displayed the result r, and updates the display. It returns
+// a copy of the result that includes the races. If the search fails, it returns the original result.
+func (s *watchSession) addRaces(ctx context.Context, g *grading, r watchResult) *grader.Result {
+	// Work on a copy, because the goroutine that handles key presses may read the original during the search.
+	s.mu.Lock()
+	res := r.res.Only(func(*grader.TestResult) bool { return true })
+	res.Status = r.res.Status // it may come from a build error that no visible test has
+	s.mu.Unlock()
+
+	o := grader.Options{Workers: g.workers, PassedDir: session.ModuleDir()}
+	if err := grader.FindRaces(ctx, r.program, res, o); err != nil {
+		return r.res // for example, the student saved a file, which cancels the search
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.last.res = res
+	switch {
+	case s.c.JSON, len(res.Races()) == 0 && res.RacesUnchecked.IsZero():
+	case s.screen != nil:
+		s.screen.Show(s.subject.page(), screen.Stay)
+	default:
+		if exercise, ok := r.subject.(*exerciseWatch); ok { // without the screen, no other report precedes the search
+			exercise.printRaces(res)
+		}
+	}
+	return res
+}

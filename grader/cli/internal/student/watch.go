@@ -1,0 +1,260 @@
+package student
+
+// This file implements the main loop of grade watch. A watcher polls the files and decides when to run which tests. It
+// calls a watchSession (watchsession.go) to do the grading and to display the results.
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/signal"
+	"regexp"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/session"
+)
+
+func (c *Commands) WatchCommand() *cobra.Command {
+	var (
+		selected selectFlags
+		f        gradeFlags
+		until    bool
+	)
+	cmd := &cobra.Command{
+		Use:   "watch [PART...] [DIR] [flags]",
+		Short: c.Tr("Grade again after every save", "每次保存后重新评分"),
+		Long: c.Tr(`Grade the folder, and grade it again each time your code changes. Tests that failed last
+time run first. Saving a file cancels the grading in progress.
+
+In a terminal, the report scrolls with the arrow keys and Space, and these keys work:
+
+  h  show the next hint            b  open the failing run in the browser
+  d  show or hide the details      n  go to the next part or step, after a pass
+  q  quit                          p  go back one step`,
+			`为文件夹评分，之后每当代码有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
+进行的评分。
+
+在终端里，可以用方向键和空格键滚动报告，还可以使用这些按键：
+
+  h  显示下一条提示                b  在浏览器中打开失败的运行
+  d  显示或隐藏细节                n  通过之后，进入下一部分或下一步
+  q  退出                          p  返回上一步`),
+		Example: c.Tr(`  grade watch                   watch the current folder
+  grade watch election          run only one part
+  grade watch --until-pass 3A   stop when everything passes`,
+			`  grade watch                   监视当前文件夹
+  grade watch election          只运行一个部分
+  grade watch --until-pass 3A   全部通过时退出`),
+		ValidArgsFunction: c.completeParts,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			f.runFlags = selected.runFlags
+			return c.watch(cmd, &selected, args, &f, until)
+		},
+	}
+
+	c.addSelectFlags(cmd, &selected)
+	c.addReportFlags(cmd, &f)
+	c.addPrintsFlag(cmd, &f.prints)
+	c.addAllFlag(cmd, &f)
+	cmd.Flags().BoolVar(&until, "until-pass", false, c.Tr("stop when everything passes", "全部通过时退出"))
+	cmd.Flags().SortFlags = false
+	return cmd
+}
+
+func (c *Commands) watch(cmd *cobra.Command, selected *selectFlags, args []string, f *gradeFlags, until bool) error {
+	if err := requireFolder("grade watch", args); err != nil {
+		return err
+	}
+	if err := c.reserveStdout(&f.prints); err != nil {
+		return err
+	}
+	g := selected.grading()
+	if err := c.readSelection(g, selected.course, args); err != nil {
+		return err
+	}
+	g.applyCourseHints(cmd, &f.show)
+	f.show.Replay = g.replayCommand
+	files := watchFiles(g.lab, g.source)
+
+	ctx, quit := untilTerminated(cmd.Context())
+	defer quit()
+	s := &watchSession{c: c, g: g, f: f, stdout: c.Stdout}
+	defer s.close()
+	exercises, err := s.chooseSubject(exerciseHintLevel(cmd, f), !until && !c.JSON)
+	if err != nil {
+		return err
+	}
+
+	// A run can print megabytes, which are better left to the terminal's own scrolling.
+	if !c.JSON && !f.prints.enabled && session.IsTerminal(c.Stdout) && session.IsTerminal(os.Stdin) {
+		s.takeTerminal(ctx, quit)
+	}
+	if exercises != nil && s.screen == nil && !c.JSON {
+		exercises.readLines(ctx)
+	}
+
+	w := &watcher{
+		// Advancing to the next part or exercise triggers a grading, just as a changed file does.
+		fingerprint:  func() uint64 { return files.fingerprint() + s.advances.Load() },
+		pollInterval: 200 * time.Millisecond,
+		grade:        s.grade,
+		notify:       s.announce,
+		untilPass:    until,
+		alwaysRunAll: s.screen != nil,
+		skipRetry:    exercises != nil,
+	}
+	return w.run(ctx)
+}
+
+// A watchEvent is a change in the watcher's state that is announced to the user.
+type watchEvent int
+
+const (
+	eventChanged    watchEvent = iota // a file changed
+	eventRetrying                     // the previously failed tests are about to run
+	eventRunningAll                   // the previously failed tests passed, and all tests are about to run
+	eventWaiting                      // the grading ended, and the watcher waits for a change
+)
+
+// A watcher grades the code again whenever a file changes.
+type watcher struct {
+	// fingerprint returns a number that changes whenever a watched file changes.
+	fingerprint  func() uint64
+	pollInterval time.Duration // the time between two calls of fingerprint
+
+	// grade runs the tests that match the given pattern, or all selected tests if the pattern is nil. It returns a nil
+	// Result if the code doesn't build.
+	grade func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
+	// notify announces an event. For eventRetrying, n is the number of tests.
+	notify func(what watchEvent, n int)
+
+	// untilPass ends the loop as soon as all tests pass.
+	untilPass bool
+	// alwaysRunAll runs all tests even if the previously failed tests still fail.
+	alwaysRunAll bool
+	// skipRetry turns off the separate first run of the previously failed tests. It is set for exercise folders, where
+	// the results of all tests are needed to find the faulty exercise.
+	skipRetry bool
+}
+
+// run grades the code, waits for a change, and repeats.
+func (w *watcher) run(ctx context.Context) error {
+	var failed []string
+	for {
+		seen := w.fingerprint()
+		ranAll, nowFailed, err := w.gradeRound(ctx, seen, failed)
+		switch {
+		case errors.Is(err, errChanged):
+			w.notify(eventChanged, 0)
+			continue
+		case ctx.Err() != nil:
+			return session.ExitWith(session.ExitInterrupted)
+		case err != nil:
+			return err
+		}
+
+		failed = nowFailed
+		if w.untilPass && ranAll && len(failed) == 0 {
+			return nil
+		}
+		w.notify(eventWaiting, 0)
+		if !w.waitForChange(ctx, seen) {
+			return session.ExitWith(session.ExitInterrupted)
+		}
+		w.notify(eventChanged, 0)
+	}
+}
+
+var errChanged = errors.New("a file changed")
+
+// gradeRound grades one version of the code. It first retries the previously failed tests. If they pass, or if
+// alwaysRunAll is set, it then runs all tests.
+//
+// The parameter `seen` is the fingerprint of the files. If it changes during the grading, gradeRound returns
+// errChanged.
+func (w *watcher) gradeRound(
+	ctx context.Context, seen uint64, failed []string,
+) (ranAll bool, nowFailed []string, err error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func() {
+		if w.waitForChange(ctx, seen) {
+			cancel(errChanged)
+		}
+	}()
+
+	var res *grader.Result
+	retry := len(failed) > 0 && !w.skipRetry
+	if retry {
+		w.notify(eventRetrying, len(failed))
+		res, err = w.grade(ctx, matchExactly(failed))
+	}
+	wantsAll := !retry || (res != nil && (w.alwaysRunAll || res.Status == grader.Passed))
+	if err == nil && wantsAll {
+		if retry && !w.alwaysRunAll {
+			w.notify(eventRunningAll, 0)
+		}
+		ranAll = true
+		res, err = w.grade(ctx, nil)
+	}
+
+	if err != nil {
+		if cause := context.Cause(ctx); cause != nil {
+			err = cause
+		}
+		return false, failed, err
+	}
+	if res == nil {
+		return false, failed, nil
+	}
+
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			if t.Status == grader.Failed {
+				nowFailed = append(nowFailed, p.Name+"/"+t.Name)
+			}
+		}
+	}
+	return ranAll, nowFailed, nil
+}
+
+// waitForChange blocks until the files no longer have the given fingerprint, and have stayed unchanged between two
+// polls. It returns false if ctx ends first.
+func (w *watcher) waitForChange(ctx context.Context, seen uint64) bool {
+	tick := time.NewTicker(w.pollInterval)
+	defer tick.Stop()
+
+	last := seen
+	for {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-tick.C:
+		}
+		now := w.fingerprint()
+		if now != seen && now == last {
+			return true
+		}
+		last = now
+	}
+}
+
+// matchExactly returns a pattern that matches exactly these tests.
+func matchExactly(tests []string) *regexp.Regexp {
+	var quoted []string
+	for _, t := range tests {
+		quoted = append(quoted, regexp.QuoteMeta(t))
+	}
+	return regexp.MustCompile("^(?:" + strings.Join(quoted, "|") + ")$")
+}
+
+// untilTerminated returns a context that is also canceled by SIGTERM and SIGHUP. Commands use it if they must clean up
+// before exiting, for example to restore the terminal.
+func untilTerminated(ctx context.Context) (context.Context, context.CancelFunc) {
+	return signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGHUP)
+}

@@ -1,0 +1,59 @@
+package student
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/disk"
+)
+
+// finishedFolder returns the command's state for a folder in which all exercises are solved.
+func finishedFolder(t *testing.T) (*Commands, *grading) {
+	dir := t.TempDir()
+	last := len(steps.All())
+	edits := append(steps.Folder(last, "en").AddTo(dir), setExercise(dir, last))
+	if err := (disk.Writer{}).Apply(edits...); err != nil {
+		t.Fatal(err)
+	}
+
+	c := &Commands{Session: &session.Session{Lang: "en", Stdout: io.Discard, Stderr: io.Discard}}
+	g := &grading{}
+	if err := c.readArgs(g, []string{dir}); err != nil {
+		t.Fatal(err)
+	}
+	return c, g
+}
+
+func TestFinaleMentionsAZipOnlyWhileItHasTheCurrentCode(t *testing.T) {
+	c, g := finishedFolder(t)
+	session := &watchSession{c: c, g: g, f: &gradeFlags{}, stdout: io.Discard}
+	finale := &finaleWatch{labWatch: labWatch{watchSession: session}, steps: &stepsWatch{watchSession: session}}
+	zip := "raft-" + steps.Courses()[0].Name + ".zip"
+
+	if err := finale.navigate('1'); err != nil {
+		t.Fatal(err)
+	}
+	if text := finale.text(); !strings.Contains(text, zip) {
+		t.Errorf("the page doesn't mention the saved zip:\n%s", text)
+	}
+
+	if err := os.WriteFile(filepath.Join(g.source.Dir, "raft/fix.go"), []byte("package raft\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if text := finale.text(); strings.Contains(text, zip) {
+		t.Errorf("the page mentions a zip with outdated code:\n%s", text)
+	}
+}
+
+func TestOnlyTheFinaleNamesTheLabAfterTheExercises(t *testing.T) {
+	c, g := finishedFolder(t)
+	if got := c.nextLabLine(g, &grader.Result{Status: grader.Passed}); got != "" {
+		t.Errorf("got %q, want no line", got)
+	}
+}

@@ -1,0 +1,335 @@
+package student
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/screen"
+	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/learn/repair"
+	"github.com/raftlab/raftlab/grader/internal/progress"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/i18n"
+)
+
+// A watchSession holds the state of grade watch. It grades when the watcher asks it to, displays the results, and
+// handles key presses, which arrive on another goroutine. On a terminal, it uses a full-screen display. Elsewhere, it
+// prints one report after another.
+type watchSession struct {
+	c              *Commands
+	stdout, stderr io.Writer      // the original streams, saved while the output goes to the full-screen display
+	screen         *screen.Screen // nil without a terminal
+	advances       atomic.Uint64  // how often the student moved to another part or exercise
+
+	mu      sync.Mutex // guards the fields below, which handleKey also uses
+	g       *grading
+	f       *gradeFlags
+	last    watchResult
+	subject watchSubject
+	// firstCause is the first explained failure of the grading in progress, or nil. If it is set, the screen shows
+	// this failure instead of the last result.
+	firstCause *grader.TestResult
+	// showsDetails is toggled by the key d.
+	showsDetails bool
+}
+
+// A watchSubject contains the behavior that differs between watching a lab (labWatch) and watching the stages
+// of an exercise folder (watchsteps.go). Its methods are called with watchSession.mu held.
+type watchSubject interface {
+	// prepare adjusts g and returns a function that does the grading. That function is called without the lock. The
+	// parameter `retry` is true if g selects only the previously failed tests.
+	prepare(g *grading, retry bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult
+	// compare sets r.change to the differences from earlier results. It is called before r becomes the last result.
+	compare(r *watchResult)
+
+	// text formats the last result for plain output, without the full-screen display.
+	text() string
+	// page formats the last result and the available keys for the screen.
+	page() screen.Page
+
+	// revealHint makes one more hint visible, and reports whether the screen needs an update.
+	revealHint() bool
+	// navigate handles any other key, such as n, which moves on if the last result passed.
+	navigate(key rune) error
+}
+
+// A watchResult is the outcome of one grading. The zero value means that nothing was graded yet.
+type watchResult struct {
+	err            error // the reason why there is no result, such as a compile error
+	program        *grader.Program
+	res            *grader.Result
+	explainable    *grader.Result  // the tests of res whose failures can be analyzed and replayed
+	brokenRule     *repair.Verdict // set if an exam fails although its runs pass
+	subject        watchSubject    // the subject that was graded, which the learner may have left since
+	elapsed        time.Duration   // the time from the start of the grading to its report
+	retried        bool            // res contains only the previously failed tests
+	change         progress.Change // the differences from the results of earlier code
+	defersWarnings bool            // show the report before searching for data races
+	hidden         int             // the number of tests that the course file hides
+	extraHints     int             // the number of hints revealed in addition to --hints
+
+	unlisted *submission.Error // a build error that no test in res has
+	// hadEmptyMethods is set if one of the exam's methods was still empty when this grading started. The learner may
+	// have written the method since then.
+	hadEmptyMethods bool
+}
+
+// testToFix returns the test to fix first, or nil.
+func (r *watchResult) testToFix() *grader.TestResult {
+	if r.res == nil {
+		return nil
+	}
+	return report.FixFirst(r.explainable)
+}
+
+// takeTerminal switches to the full-screen display, and redirects the command's output to the display's status line.
+// If the terminal has no raw mode, s.screen stays nil.
+func (s *watchSession) takeTerminal(ctx context.Context, quit func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.screen = screen.Open(os.Stdin, s.stdout.(*os.File), quit, func(key rune) { s.handleKey(ctx, key) })
+	if s.screen != nil {
+		s.stderr = s.c.Stderr
+		s.c.Stdout = s.screen
+		s.c.Stderr = s.screen
+		s.screen.Show(s.subject.page(), screen.Start)
+	}
+}
+
+// close restores the terminal, prints the last report there so that it stays visible, and releases the program.
+func (s *watchSession) close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.screen != nil {
+		s.screen.Close()
+		s.c.Stdout = s.stdout
+		s.c.Stderr = s.stderr
+		fmt.Fprint(s.stdout, s.subject.text())
+	}
+	s.setLast(watchResult{})
+}
+
+// setLast replaces the last result and closes the previous program. Revealed hints stay visible as long as the test to
+// fix is the same. The caller must hold s.mu.
+func (s *watchSession) setLast(r watchResult) {
+	a := s.last.testToFix()
+	b := r.testToFix()
+	if a != nil && b != nil && a.Part == b.Part && a.Name == b.Name {
+		r.extraHints = s.last.extraHints
+	}
+
+	if s.last.program != nil {
+		s.last.program.Close()
+	}
+	s.last = r
+	s.firstCause = nil
+}
+
+// grade implements watcher.grade: it grades once and displays the result. For an error that the student can fix, such
+// as a compile error, it displays the error and returns nil, nil, so that watching continues.
+func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.Result, error) {
+	s.mu.Lock()
+	c := s.c
+	g := *s.g
+	g.spec.Match = cmp.Or(only, g.spec.Match)
+	run := c.Report(s.stdout, report.Options{}).Start(c.Stderr, s.screen != nil || session.IsTerminal(c.Stderr))
+	subject := s.subject
+	grade := subject.prepare(&g, only != nil, run)
+	o := c.detailsFor(s.f.show)
+	o.Work = g.options(run)
+	s.mu.Unlock()
+
+	begin := time.Now()
+	r := grade(ctx, o)
+	if r.err != nil && r.program != nil {
+		r.program.Close()
+		r = watchResult{err: r.err}
+	}
+	r.subject = subject
+	r.retried = only != nil
+
+	// Don't search for warnings, such as data races, after a successful retry of the failed tests. A grading of all
+	// tests follows, and does that search. An exam that a broken rule has failed shows no warnings.
+	warns := r.err == nil && r.brokenRule == nil && !(r.retried && r.res.Status == grader.Passed)
+	later := warns && r.defersWarnings
+	if warns && !later {
+		r.err = g.findWarnings(ctx, r.program, r.res, run)
+		if r.err != nil {
+			r.program.Close()
+		}
+	}
+
+	r.applyCourse(&g)
+	res, err := r.res, r.err
+	run.Stop()
+	cause := report.CauseOf(err)
+	studentCanFix := cause == report.Build || cause == report.Usage
+	if err != nil && (ctx.Err() != nil || !studentCanFix) {
+		return nil, session.NoVerdict(err)
+	}
+
+	r.elapsed = time.Since(begin)
+	if err == nil && !later && s.screen == nil {
+		defer s.show(r) // after the extras, so that nothing follows the report
+	} else {
+		s.show(r)
+	}
+	if err != nil {
+		return nil, nil
+	}
+	if later {
+		res = s.addRaces(ctx, &g, r)
+	}
+	return res, s.writeExtras(ctx, r, res)
+}
+
+// applyCourse reduces r to what the course file lets the student see.
+func (r *watchResult) applyCourse(g *grading) {
+	if r.err == nil && g.course != nil {
+		r.unlisted = g.unlistedBuildError(r.res)
+		r.res, r.hidden = g.visibleResult(r.res)
+		r.explainable = r.res
+	}
+}
+
+// writeExtras writes the output that flags add to the report of r. res is r.res with its data races.
+func (s *watchSession) writeExtras(ctx context.Context, r watchResult, res *grader.Result) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.c.writeArtifacts(ctx, r.program, res, r.unlisted, s.f); err != nil || !s.f.prints.enabled {
+		return err
+	}
+
+	if r.testToFix() != nil {
+		return s.c.showOutput(ctx, &s.f.prints, r.program, r.explainable)
+	}
+	if _, run := runToInspect(res); run == nil || r.retried { // after a retry, all tests run next
+		return nil
+	}
+	return s.c.showOutput(ctx, &s.f.prints, r.program, res)
+}
+
+// show makes r the last result and displays it.
+func (s *watchSession) show(r watchResult) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	c := s.c
+	err := r.err
+	r.subject.compare(&r)
+	s.setLast(r)
+	switch {
+	case s.screen != nil:
+		s.screen.Show(s.subject.page(), screen.Start)
+	case !c.JSON:
+		fmt.Fprint(c.Stdout, s.subject.text())
+	case err != nil:
+		c.Stdout.Write(report.ErrorJSON(err))
+	}
+}
+
+// showCause displays a failure from the grading in progress instead of the outdated report.
+func (s *watchSession) showCause(t *grader.TestResult) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.firstCause = t
+	s.screen.Show(s.subject.page(), screen.Start)
+}
+
+// forgetPass removes a passing result from the screen, because it says nothing about code that has changed since. A
+// failure stays until the next result, because the student may still be reading it.
+func (s *watchSession) forgetPass() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	passed := s.last.res != nil && s.last.res.Status == grader.Passed && s.last.brokenRule == nil
+	if passed && s.screen != nil {
+		s.setLast(watchResult{})
+		s.screen.Show(s.subject.page(), screen.Stay)
+	}
+}
+
+// announce implements watcher.notify.
+func (s *watchSession) announce(what watchEvent, n int) {
+	switch c := s.c; {
+	case c.JSON:
+	case what == eventChanged:
+		s.forgetPass()
+		if session.IsTerminal(c.Stdout) {
+			fmt.Fprint(c.Stdout, "\x1b[H\x1b[2J\x1b[3J") // clear the terminal and its scrollback
+		}
+		c.Print("\nChanged at %s\n", "\n%s 有改动\n", time.Now().Format(time.TimeOnly))
+	case what == eventRetrying:
+		c.Print("Failed tests first: %d\n", "先运行失败的测试：%d 项\n", n)
+	case what == eventRunningAll:
+		c.Print("\nThey pass with the same seeds. Running everything:\n", "\n它们在相同的种子下通过了。现在运行全部测试：\n")
+	case what == eventWaiting:
+		c.Print("\nWaiting for changes in %s (Ctrl-C to stop)\n", "\n等待 %s 中的改动（按 Ctrl-C 退出）\n", s.g.source.Dir)
+		s.refit()
+	}
+}
+
+// refit formats the page again, because the room for it has changed. A long status message takes several rows.
+func (s *watchSession) refit() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.screen != nil {
+		s.screen.Show(s.subject.page(), screen.Stay)
+	}
+}
+
+// options returns the options for formatting the last result.
+func (s *watchSession) options() report.Options {
+	o := s.c.WithStyle(s.stdout, s.f.show)
+	o.Hints += s.last.extraHints
+	o.WholeParts = s.g.showsWholeParts()
+	o.WithFlags = s.g.withFlags
+	return o
+}
+
+// handleKey handles the keys h (hint), d (details) and b (browser), and a resized terminal. The subject handles the rest.
+func (s *watchSession) handleKey(ctx context.Context, key rune) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	var err error
+	switch t := s.last.testToFix(); {
+	case key == screen.Resized:
+		s.screen.Show(s.subject.page(), screen.Stay)
+	case s.firstCause != nil: // ignore all other keys: they act on the last result, which is not on the screen now
+	case key == 'h':
+		revealed := s.subject.revealHint()
+		if revealed {
+			s.screen.Show(s.subject.page(), screen.Change)
+		}
+	case key == 'd' && s.last.res != nil:
+		s.showsDetails = !s.showsDetails
+		at := screen.Start
+		if s.showsDetails && (t == nil || !s.subject.page().FromEnd) {
+			at = screen.Change // the details are in the middle of the page
+		}
+		s.screen.Show(s.subject.page(), at)
+	case key == 'b' && t != nil && repair.CanRepeat(t):
+		s.c.Print("Recording the run\n", "正在记录这次运行\n")
+		var p *report.ReplayPage
+		p, err = s.c.recordReplayPage(ctx, s.last.program, t, &grader.RunResult{Seed: t.Failure.Seed}, s.options())
+		if err == nil {
+			err = s.c.showPage(p, "")
+		}
+	default:
+		err = s.subject.navigate(key)
+	}
+
+	if err != nil {
+		fmt.Fprintln(s.screen, session.Printable(i18n.Message(err).In(s.c.Lang)))
+	}
+}

@@ -1,8 +1,0 @@
-//go:build !linux
-
-package live
-
-import "os/exec"
-
-// dieWithParent does nothing on this system. On Linux, it ends the command when this process exits.
-func dieWithParent(*exec.Cmd) {}
