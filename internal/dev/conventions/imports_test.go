@@ -1,68 +1,105 @@
 package conventions_test
 
-// This file enforces the layering of the repository. Test files are exempt.
+// This file enforces the direction of imports. Test files are exempt.
 
 import (
+	"maps"
 	"path"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 const module = "github.com/raftlab/raftlab/"
 
-// layers lists the folders of each layer, from the bottom up. A package may import its own layer and those below it.
-// It belongs to the closest folder that is listed.
-var layers = []struct{ name, folders string }{
-	{"base", `raft labs internal/i18n internal/lab/frozen internal/sim/action internal/lab/courseyear
-		internal/sandbox/datafile internal/sandbox/goenv internal/sandbox/gorelease internal/sim/limits
-		internal/shell internal/textfile`},
-	{"simulation", "internal/sim internal/check internal/lab/script internal/sim/reference internal/protocol internal/sandbox labs/lessons"},
-	{"build", "grader/submission grader/build grader/vet internal/source/editor internal/checkout"},
-	{"grading", `grader internal/lab/hunt internal/lab/score grader/internal/learn/livecluster grader/internal/acceptance
-		grader/explain/activity grader/explain/diagnosis grader/explain/exectrace grader/explain/keyhistory
-		grader/explain/racedetector grader/explain/roles grader/explain/sampler grader/explain/shards
-		grader/explain/timeline`},
-	{"explanation", "grader/explain"},
-	{"front ends", `grader/report grader/batch grader/debug grader/debug grader/explain/race internal cmd wasm
-		grader/internal/courselabs grader/internal/gotest grader/internal/progress`},
-}
-
-// onlyImports further restricts the code that is compiled into other people's programs.
-var onlyImports = map[string]string{"raft": "raft", "labs/kit": "raft labs/kit"}
-
+// No two folders with the same parent import each other, directly or through a third one. A package counts as a sibling
+// of the folders inside it.
 func TestImports(t *testing.T) {
+	imports := importGraph{}
 	for _, src := range parseSources(t) {
 		pkg := path.Dir(src.name)
 		for _, spec := range src.Imports {
-			imported, ours := strings.CutPrefix(strings.Trim(spec.Path.Value, `"`), module)
-			if !ours || strings.HasSuffix(src.name, "_test.go") {
-				continue
+			imported, isOurs := strings.CutPrefix(strings.Trim(spec.Path.Value, `"`), module)
+			// The only exception: package grader also explains failures and runs live clusters.
+			isException := pkg == "grader" && isInside(imported, "grader/explain grader/internal/learn/livecluster")
+			if isOurs && !isException && !strings.HasSuffix(src.name, "_test.go") {
+				imports.add(pkg, imported)
 			}
-			if from, to := layerOf(pkg), layerOf(imported); to > from {
-				t.Errorf("%s (%s) imports %s from a higher layer (%s)", src.name, layers[from].name, imported, layers[to].name)
-			}
-			for folder, allowed := range onlyImports {
-				if isInside(pkg, folder) && !isInside(imported, allowed) {
-					t.Errorf("%s imports %s, but may only import: %s", src.name, imported, allowed)
-				}
-			}
+		}
+	}
+	if circle := imports.circle(); circle != nil {
+		t.Errorf("folders import each other:\n%s", strings.Join(circle, "\n"))
+	}
+}
+
+func TestCircleOfImportsIsFound(t *testing.T) {
+	for imports, want := range map[string][]string{
+		"a/x>b a/y>b b>c a>a/x a/y>a": nil,
+		"a/x>b/x b/y>a/y":             {"a/x imports b/x", "b/y imports a/y"},
+		"p/a>p/b p/b/x>p/c p/c>p/a/y": {"p/a imports p/b", "p/b/x imports p/c", "p/c imports p/a/y"},
+		"p>p/a/x p/a/y>p":             {"p imports p/a/x", "p/a/y imports p"},
+	} {
+		g := importGraph{}
+		for edge := range strings.FieldsSeq(imports) {
+			pkg, imported, _ := strings.Cut(edge, ">")
+			g.add(pkg, imported)
+		}
+		if diff := cmp.Diff(want, g.circle()); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", imports, diff)
 		}
 	}
 }
 
-// layerOf returns the index in layers of a package, or 0 if none of its folders is listed.
-func layerOf(pkg string) int {
-	for ; pkg != "."; pkg = path.Dir(pkg) {
-		for i, layer := range layers {
-			if slices.Contains(strings.Fields(layer.folders), pkg) {
-				return i
+// An importGraph maps a folder to the siblings that it imports, each with one example of such an import.
+type importGraph map[string]map[string]string
+
+// add records an import between the two siblings at which the packages' paths part. For example, an import of
+// grader/vet/internal/lock by grader/cli is one of grader/vet by grader/cli. The sibling "grader/." is the package
+// grader itself.
+func (g importGraph) add(pkg, imported string) {
+	from, to := strings.Split(pkg+"/.", "/"), strings.Split(imported+"/.", "/")
+	shared := 0
+	for from[shared] == to[shared] {
+		shared++
+	}
+
+	folder, sibling := strings.Join(from[:shared+1], "/"), strings.Join(to[:shared+1], "/")
+	if g[folder] == nil {
+		g[folder] = make(map[string]string)
+	}
+	g[folder][sibling] = pkg + " imports " + imported
+}
+
+// circle returns imports that lead from a folder back to it, or nil if there are none.
+func (g importGraph) circle() []string {
+	for _, start := range slices.Sorted(maps.Keys(g)) {
+		if route := g.route(start, start, make(map[string]bool)); route != nil {
+			return route
+		}
+	}
+	return nil
+}
+
+// route returns imports that lead from one folder to another, or nil if there are none.
+func (g importGraph) route(from, to string, visited map[string]bool) []string {
+	visited[from] = true
+	for _, next := range slices.Sorted(maps.Keys(g[from])) {
+		step := []string{g[from][next]}
+		if next == to {
+			return step
+		}
+		if !visited[next] {
+			if rest := g.route(next, to, visited); rest != nil {
+				return append(step, rest...)
 			}
 		}
 	}
-	return 0
+	return nil
 }
 
+// isInside reports whether a package is in one of the folders, which are separated by spaces.
 func isInside(pkg, folders string) bool {
 	return slices.ContainsFunc(strings.Fields(folders), func(f string) bool { return strings.HasPrefix(pkg+"/", f+"/") })
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // userFolders contains the packages that write into the folders of learners and instructors.
-const userFolders = "cmd/grade grader/cli/internal grader/internal/learn grader/batch/internal grader/batch grader/report grader/debug"
+const userFolders = "grader/cli grader/internal/course grader/internal/learn grader/internal/export grader/batch grader/report grader/debug"
 
 // writesInPlace lists the functions that leave a partial file or folder behind if they fail.
 var writesInPlace = []string{"os.WriteFile", "os.Create", "os.CopyFS", "os.OpenFile"}
