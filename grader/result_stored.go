@@ -8,8 +8,9 @@ package grader
 //     marks of idle waits. The files stored.go of the packages diagnosis and activity derive the kinds of causes and of
 //     waits.
 //
-// Other fields can't be derived, and stay empty: Result.Rules, TestResult.MITName, TestResult.WaivedRuns and the heading
-// of a key's history. Results up to release 0.10 also lack the paths of a cause, and the functions of source lines.
+// Other fields can't be derived, and stay empty: Result.Rules, TestResult.MITName, TestResult.WaivedRuns and the
+// heading of a key's history. Results up to release 0.10 also lack the paths of a cause, and the functions of source
+// lines.
 
 import (
 	"bytes"

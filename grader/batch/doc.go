@@ -48,6 +48,6 @@
 //
 // A file's name begins with its stage, and each stage uses only the earlier ones. TestStagesOfGrader lists them.
 //
-// The packages in grader/batch/internal read the input, store the ledger and derive the students. None of them builds or runs
-// a submission.
+// The packages in grader/batch/internal read the input, store the ledger and derive the students. None of them builds
+// or runs a submission.
 package batch

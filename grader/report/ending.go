@@ -1,7 +1,8 @@
 package report
 
 // This file orders a report for a terminal. A file is read from the top, but a terminal keeps only the last rows on the
-// screen. So the points and the other rows of the list come first. The first failure's code follows, and then its words:
+// screen. So the points and the other rows of the list come first. The first failure's code follows, and then its
+// words:
 //
 //	persistence/crash_points (a crash at any step) failed: term 2 has two leaders
 //	  The vote isn't saved in time, or isn't restored (raft/election.go:41)
@@ -32,14 +33,15 @@ type Ending struct {
 	Out io.Writer
 	// Command is the command line that the user typed. The report never suggests it.
 	Command string
-	// Rows is the height of the terminal, or 0 if there is none. The report cuts code that would not fit above the words.
+	// Rows is the height of the terminal, or 0 if there is none. The report cuts code that would not fit above the
+	// words.
 	Rows int
 	// ChecksLab is set if the reader is the lab's author, who needs the line of a failing test's script.
 	ChecksLab bool
 	// ShowsEvents adds the event log, which otherwise needs a verbose report.
 	ShowsEvents bool
-	// Summary, if set, takes the place of the points next to the verdict. The report then has no table of points either.
-	// It is for a command that runs too few tests for a grade.
+	// Summary, if set, takes the place of the points next to the verdict. The report then has no table of points
+	// either. It is for a command that runs too few tests for a grade.
 	Summary string
 	// Remark is a further row above the verdict. For example, it tells how the points have changed.
 	Remark string

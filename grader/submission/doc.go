@@ -109,8 +109,8 @@
 //
 // The folder grader/testdata/years contains a fixture for each year.
 //
-// The table of years is in internal/lab/courseyear. A checkout from a year that is not in the table gets an error of the
-// kind [Unsupported] if its tester or its Raft API has changed.
+// The table of years is in internal/lab/courseyear. A checkout from a year that is not in the table gets an error of
+// the kind [Unsupported] if its tester or its Raft API has changed.
 //
 // # Other modules
 //

@@ -1,5 +1,4 @@
-// Package check verifies Raft's properties during a simulation. It serves raftlab itself, and is not meant for use by
-// other modules.
+// Package check verifies Raft's properties during a simulation.
 //
 // A [Checker] watches the records of one run, and keeps the first [Violation] of a [Property]. Tests report their own
 // violations, such as a timeout, to the same Checker. docs/lab-authors/properties.md describes each property.

@@ -1,4 +1,4 @@
-// Package i18n holds text in English and Chinese. It serves raftlab itself and is not meant for use by other modules.
+// Package i18n holds text in English and Chinese.
 //
 // The code that detects a problem writes its message in both languages, as a [Text]. A report later picks one language
 // with [Text.In]. There is no catalog of message keys, because a lookup would only add a way to fail. Formatting uses

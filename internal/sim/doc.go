@@ -1,6 +1,5 @@
-// Package sim is a deterministic simulator for a cluster of servers and clients. It provides a virtual clock, a
-// network with separate faults for each direction of a link, disks, crashes and freezes. It serves raftlab itself, and
-// is not meant for use by other modules.
+// Package sim is a deterministic simulator for a cluster of servers and clients. It provides a virtual clock, a network
+// with separate faults for each direction of a link, disks, crashes and freezes.
 //
 // # Servers, steps and records
 //

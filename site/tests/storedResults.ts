@@ -1,4 +1,5 @@
-// Reads the stored results of planted bugs (see grader/internal/acceptance/stored), so that a test needn't quote their sentences.
+// Reads the stored results of planted bugs (see grader/internal/acceptance/stored), so that a test needn't quote their
+// sentences.
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { Result } from '../src/grader/api.ts';

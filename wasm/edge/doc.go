@@ -1,7 +1,6 @@
 //go:build js && wasm
 
-// Command edge is the Cloudflare Worker of the published website. It stores shared runs under short links. It serves
-// raftlab itself and is not meant for use by other modules.
+// Command edge is the Cloudflare Worker of the published website. It stores shared runs under short links.
 //
 // Package share implements the HTTP routes. This command connects them to Cloudflare's key-value store (Workers KV)
 // and rate limiters, which wrangler.toml configures.

@@ -1,5 +1,4 @@
-// Command toolchain collects the files that the website needs to compile Go in the browser. It serves raftlab itself
-// and is not meant for use by other modules.
+// Command toolchain collects the files that the website needs to compile Go in the browser.
 //
 //	go run ./wasm/toolchain -o site/public/toolchain
 //

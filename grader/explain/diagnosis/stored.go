@@ -11,8 +11,8 @@ import "encoding/json"
 // valuesDiffer no longer detects anything. Stored results can still name it, and need its title.
 var valuesDiffer = &rule{name: "values-differ", title: titleValuesDiffer}
 
-// wrongStepTitle identifies a cause of the kind "wrong" in a result without kinds. It is the old wording, so it must not
-// change when the titles are reworded.
+// wrongStepTitle identifies a cause of the kind "wrong" in a result without kinds. It is the old wording, so it must
+// not change when the titles are reworded.
 const wrongStepTitle = "First wrong step"
 
 // UnmarshalJSON decodes a Cause. It gives a cause with a Kind the current heading, and derives a missing Kind.

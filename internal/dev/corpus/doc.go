@@ -1,5 +1,4 @@
-// Package corpus reads planted bugs, with which raftlab tests its grader. The package serves raftlab itself, and is
-// not meant for use by other modules.
+// Package corpus reads planted bugs, with which raftlab tests its grader.
 //
 // A planted bug is one realistic mistake, written as edits to a correct solution of a lab. It lists the properties
 // that the mistake can violate, and the grader must report one of them. [Load] and [Parse] read bugs, and [Bug.Apply]

@@ -1,5 +1,4 @@
-// Package natstest starts real NATS servers for tests. It serves raftlab itself, and is not meant for use by other
-// modules.
+// Package natstest starts real NATS servers for tests.
 //
 // Each server is a separate process, so a test can kill it. The server is built from a separate module, natsserver,
 // so that raftlab's go.mod doesn't depend on it.

@@ -1,5 +1,5 @@
 // Package script loads and runs the tests of a lab. The tests are Starlark functions that inject faults into a
-// simulated cluster. The package serves raftlab itself and is not meant for use by other modules.
+// simulated cluster.
 //
 // A lab is a directory with a file lab.star, which lists the lab's parts. Each part is a Starlark file that declares
 // tests. A test is a function whose only argument is the cluster:

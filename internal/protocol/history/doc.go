@@ -8,6 +8,6 @@
 // The linearizability search is limited by a number of tries instead of a timeout, so that verdicts are the same on
 // every machine. Tests compare its results with those of the linearizability checker Porcupine.
 //
-// This code is not part of internal/check, because the website's cluster simulator links internal/check and does not need
-// the search.
+// This code is not part of internal/check, because the website's cluster simulator links internal/check and does not
+// need the search.
 package history

@@ -1,6 +1,5 @@
 // Package addrspace exits the process at startup if Linux's limit on address space (ulimit -v) is too low for grading.
-// Without this check, the command would crash, or a correct submission would run out of memory. The package serves
-// raftlab itself and is not meant for use by other modules.
+// Without this check, the command would crash, or a correct submission would run out of memory.
 //
 // The check must run before the Starlark interpreter initializes, because Starlark reserves 4 GiB of address space. Go
 // initializes a package only after its imports, so this package imports only packages that Starlark also imports.

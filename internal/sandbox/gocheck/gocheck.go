@@ -20,9 +20,10 @@ func Using(cacheDir string) func(ctx context.Context, wasm []byte) error {
 	return func(ctx context.Context, wasm []byte) error { return run(ctx, wasm, host.Options{CacheDir: cacheDir}) }
 }
 
-// run returns an error if `wasm`, the compiled server from grader/build/internal/selftest, misbehaves in the sandbox. It checks
-// that the server returns control when all its goroutines are blocked, that sleeping takes as long as it should, and
-// that endless loops and endless recursion are stopped. It runs the checks twice, and expects identical results.
+// run returns an error if `wasm`, the compiled server from grader/build/internal/selftest, misbehaves in the sandbox.
+// It checks that the server returns control when all its goroutines are blocked, that sleeping takes as long as it
+// should, and that endless loops and endless recursion are stopped. It runs the checks twice, and expects identical
+// results.
 func run(ctx context.Context, wasm []byte, o host.Options) error {
 	m, err := host.Compile(ctx, wasm, o)
 	if err != nil {
@@ -59,8 +60,8 @@ func runChecks(factory sim.Factory) (string, error) {
 	return log.String(), nil
 }
 
-// A testServer sends events directly to the server of grader/build/internal/selftest, without a simulation. That server runs a
-// timer every 10 ms, and its Start method takes commands such as "spin".
+// A testServer sends events directly to the server of grader/build/internal/selftest, without a simulation. That server
+// runs a timer every 10 ms, and its Start method takes commands such as "spin".
 type testServer struct {
 	server   sim.Server
 	now      sim.Time

@@ -1,5 +1,4 @@
-// Package reference runs the Raft implementation of package raft as a simulated server. It serves raftlab itself and
-// is not meant for use by other modules.
+// Package reference runs the Raft implementation of package raft as a simulated server.
 //
 // [New] returns a factory for the simulator. Each server passes the simulator's events to a raft.Server, called the
 // core, and translates the core's output into the simulator's effects. Disk writes come before the messages that

@@ -1,5 +1,4 @@
 // Package trial measures how long a cluster of five servers has no leader after its leader crashed, in virtual time.
-// It serves raftlab's command figure16 and the chart on the website, and is not meant for use by other modules.
 package trial
 
 import (

@@ -1,5 +1,5 @@
 // Package editor implements the language features of the website's Go editor: completion, hover, go to definition,
-// rename and quick fixes. It serves raftlab itself, and is not meant for use by other modules.
+// rename and quick fixes.
 //
 // Each query is a method of [Workspace], and receives the current text of all the student's [Files]. The Workspace
 // caches syntax trees and type information between queries. Queries don't modify the files. They return [Edit] values,

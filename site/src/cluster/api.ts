@@ -7,9 +7,9 @@
 // - share.ts and short.ts turn a run into a link.
 // - nodeLoader.ts runs the same module in Node.js.
 //
-// An action is a fault or request written as a line of text, such as "crash S1" (package internal/sim/action). A script is
-// a cluster's configuration followed by timed actions (wasm/internal/session/script.go). A record is one event of the
-// simulator. The simulation is deterministic, so a script always produces the same records. Unlike a model checker,
+// An action is a fault or request written as a line of text, such as "crash S1" (package internal/sim/action). A script
+// is a cluster's configuration followed by timed actions (wasm/internal/session/script.go). A record is one event of
+// the simulator. The simulation is deterministic, so a script always produces the same records. Unlike a model checker,
 // the simulator follows a single execution. The simulated disks never corrupt data.
 //
 // Times are nanoseconds of virtual time unless a comment gives another unit.

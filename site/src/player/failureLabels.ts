@@ -1,5 +1,5 @@
-// This file puts the grader's explanation of a failure on the stage: its labels (grader/explain/opening), and the clients'
-// operations that show the violation.
+// This file puts the grader's explanation of a failure on the stage: its labels (grader/explain/opening), and the
+// clients' operations that show the violation.
 import type { FailureLabel } from '../base/go.d.ts';
 import type { Lang } from '../base/lang.ts';
 import { nodeName } from './describe.ts';

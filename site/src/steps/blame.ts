@@ -1,6 +1,6 @@
 // When the learner presses "Check" and a test fails, the mistake may be in the open exercise or in an earlier
-// exercise. The Go package grader/internal/learn/blame decides which exercise to blame, for both the website and the `grade`
-// command. This file builds the request to that package and converts the response.
+// exercise. The Go package grader/internal/learn/blame decides which exercise to blame, for both the website and the
+// `grade` command. This file builds the request to that package and converts the response.
 //
 // The exercise page sends two requests: one right after the failed check, and one when the failure's cause is known.
 // Each request includes the exercises, so that the grader's WebAssembly module doesn't have to contain the exercises

@@ -1,5 +1,5 @@
-// Converts the learner's finished Raft to the layout of MIT's course. grader/internal/learn/steps/course.go does the same
-// for the terminal, and lists the differences between the years.
+// Converts the learner's finished Raft to the layout of MIT's course. grader/internal/learn/steps/course.go does the
+// same for the terminal, and lists the differences between the years.
 import type { Files } from '../grader/api.ts';
 import type { Course } from './exercises.ts';
 import { dropUnusedImports, isRaftFile } from './source.ts';

@@ -1,7 +1,7 @@
 // Adds completion, hover tooltips, go-to-definition and rename to the editor.
 //
-// The Go package internal/source/editor analyzes the code in a web worker. The website doesn't use gopls, which is large and
-// needs to start processes.
+// The Go package internal/source/editor analyzes the code in a web worker. The website doesn't use gopls, which is
+// large and needs to start processes.
 
 import {
   autocompletion,

@@ -193,7 +193,8 @@ export function readTxtar(file: string): Record<string, string> {
  * Plants a bug by applying the edits in grader/testdata/<from>/<bug>.txtar to a copy of the correct files. Returns the
  * copy, and the name of the first lab part that the bug should fail.
  *
- * Edit number N consists of the txtar sections N/file, N/old and N/new. Package internal/dev/corpus describes the format.
+ * Edit number N consists of the txtar sections N/file, N/old and N/new. Package internal/dev/corpus describes the
+ * format.
  */
 export function withPlantedBug(
   correct: Record<string, string>,

@@ -1,5 +1,5 @@
-// Command replay runs scripts of package session natively, so that the website's tests can compare the results with
-// the browser's. It serves raftlab itself and is not meant for use by other modules.
+// Command replay runs scripts of package session natively, so that the website's tests can compare the results with the
+// browser's.
 //
 // It reads one or more scripts from standard input, and prints the hash of each run. With -o FILE, it also writes the
 // trace of the last run. With -states, it prints only the servers' final states, as JSON.

@@ -1,5 +1,4 @@
-// Package session runs the interactive, simulated cluster of the website's lessons and playground. It serves raftlab
-// itself and is not meant for use by other modules.
+// Package session runs the interactive, simulated cluster of the website's lessons and playground.
 //
 // A [Script] describes a run: the kind of cluster, its seed and settings, and actions such as "crash S1" with their
 // virtual times. A [Session] executes a script in the simulator (internal/sim), with the servers and clients of

@@ -1,5 +1,4 @@
-// Package share is the HTTP service that stores simulation runs under short links. It serves raftlab itself and is not
-// meant for use by other modules.
+// Package share is the HTTP service that stores simulation runs under short links.
 //
 // The website uploads a run either as a script that reproduces it or as a recorded trace. [Decode] validates the
 // upload and converts it to a canonical form, a [Run]. The run's ID is a hash of that form, so the same run always

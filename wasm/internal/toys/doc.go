@@ -1,5 +1,4 @@
-// Package toys implements the simulated servers and clients of the website's lessons and playground. It serves raftlab
-// itself and is not meant for use by other modules.
+// Package toys implements the simulated servers and clients of the website's lessons and playground.
 //
 // [New] creates the nodes for one of three kinds of cluster:
 //

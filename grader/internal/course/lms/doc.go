@@ -1,5 +1,5 @@
 // Package lms reads and writes the files of learning management systems (LMS): Canvas, Moodle, Gradescope, Blackboard
-// and GitHub Classroom. It serves raftlab itself, and is not meant for use by other modules.
+// and GitHub Classroom.
 //
 // [Read] splits a download, the folder or archive with a whole class's work, into one [Submission] per student or
 // group. [ReadTable] parses an exported [GradeBook] or a roster. After grading, [GradeBook.Upload] fills in the grades

@@ -1,5 +1,5 @@
 // Package table reads tables as people save them: from Excel, from pandas, from a learning management system, or typed
-// by hand. It serves raftlab itself, and is not meant for use by other modules.
+// by hand.
 //
 // The package doesn't know the meaning of a table. The caller describes the expected columns with a [Kind], and [Read]
 // returns a [Table]. Read accepts .xlsx and CSV, detects the separator, and skips titles and totals. [Number], [ID] and

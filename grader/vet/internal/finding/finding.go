@@ -1,5 +1,4 @@
-// Package finding lets the checks of package vet report a message in both English and Chinese. It serves raftlab
-// itself, and is not meant for use by other modules.
+// Package finding lets the checks of package vet report a message in both English and Chinese.
 //
 // An analysis.Diagnostic has only one message, so its Related field stores the rest: first the Chinese text, and then
 // the expression from [ReportExpr], if there is one.

@@ -1,5 +1,4 @@
-// Package lock computes the mutexes that a function holds at each point. It serves raftlab's own checks in package
-// vet, and is not meant for use by other modules.
+// Package lock computes the mutexes that a function holds at each point.
 //
 // [Analyzer] lists a package's functions in a [Result]. [Result.Walk] follows the control flow of one function, and
 // passes each node to a visitor together with the [State] of the locks. The state distinguishes mutexes that are held

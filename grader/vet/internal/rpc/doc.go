@@ -1,5 +1,4 @@
-// Package rpc finds the RPCs in a student's package, with their arguments and replies. It serves raftlab's own checks
-// in package vet, and is not meant for use by other modules.
+// Package rpc finds the RPCs in a student's package, with their arguments and replies.
 //
 // A direct RPC calls the method ClientEnd.Call of labrpc, the RPC library of MIT's labs. A wrapper is a function that
 // passes two of its parameters to an RPC as the arguments and the reply:

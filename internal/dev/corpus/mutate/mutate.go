@@ -1,5 +1,4 @@
-// Package mutate derives programs with a single mistake from a correct one, for mutation testing of the grader. The
-// package serves raftlab itself, and is not meant for use by other modules.
+// Package mutate derives programs with a single mistake from a correct one, for mutation testing of the grader.
 //
 // Its operators imitate the mistakes of students:
 //
