@@ -10,14 +10,14 @@ import (
 // The lab "lock" extends "kv", which extends "raft". Each lab inherits the hints that it doesn't override. Every text
 // must exist in English and Chinese, and every property, such as Election Safety, must have three hints.
 func TestHintsOfLabsOnTopOfRaft(t *testing.T) {
-	read := func(name string) Hints {
+	read := func(name string) hintTable {
 		lab, err := OpenLab(name)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return lab.hints
 	}
-	all := map[string]Hints{"raft": read("raft"), "kv": read("kv"), "lock": read("lock")}
+	all := map[string]hintTable{"raft": read("raft"), "kv": read("kv"), "lock": read("lock")}
 
 	for _, x := range []struct {
 		property string

@@ -28,8 +28,8 @@ import (
 	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
-// ReproducerFormat is the version of a Reproducer's file format. replay_stored.go lists the versions.
-const ReproducerFormat = 2
+// reproducerFormat is the version of a Reproducer's file format. replay_stored.go lists the versions.
+const reproducerFormat = 2
 
 // A Reproducer is a saved failure. It contains everything needed to repeat a failing run on another machine: the
 // compiled server, the seed, the expected hash, and either the lab's tests or a scenario (a standalone script of
@@ -106,7 +106,7 @@ func (p *Program) reproducer(t *TestResult) (*Reproducer, error) {
 
 	f := t.Failure
 	r := &Reproducer{
-		Format: ReproducerFormat, Grader: Version(), Kind: p.kind, Raft: p.raft(), Seed: t.Runs[i].Seed,
+		Format: reproducerFormat, Grader: Version(), Kind: p.kind, Raft: p.raft(), Seed: t.Runs[i].Seed,
 		Property: f.Property, Time: f.Time, Message: f.Message, Hash: t.Runs[i].Hash, Edition: p.testerEdition(),
 		Withheld: f.Withheld, files: make(map[string][]byte),
 	}
@@ -127,7 +127,7 @@ func ReadScenario(name string, src []byte) (*Reproducer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Reproducer{Format: ReproducerFormat, Seed: t.Scenario.Seed, files: map[string][]byte{scenarioFile: src}}, nil
+	return &Reproducer{Format: reproducerFormat, Seed: t.Scenario.Seed, files: map[string][]byte{scenarioFile: src}}, nil
 }
 
 // Scenario returns the text of the scenario, nil if r repeats a run of a test.
@@ -386,8 +386,8 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 	wasm := r.wasm
 	sum := sha256.Sum256(wasm)
 	switch {
-	case r.Format != ReproducerFormat:
-		return nil, fmt.Errorf("failure.json: expected format %d, found %d: it was saved by another version of grade (%s)", ReproducerFormat, r.Format, r.Grader)
+	case r.Format != reproducerFormat:
+		return nil, fmt.Errorf("failure.json: expected format %d, found %d: it was saved by another version of grade (%s)", reproducerFormat, r.Format, r.Grader)
 	case r.Kind != "module" && r.Kind != "core":
 		return nil, fmt.Errorf(`failure.json: expected program "module" or "core", found %q`, r.Kind)
 	case r.Kind == "module" && wasm == nil:

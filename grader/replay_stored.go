@@ -43,7 +43,7 @@ func (r *Reproducer) decodeHead(head []byte) error {
 		return err
 	}
 
-	r.Format = ReproducerFormat
+	r.Format = reproducerFormat
 	switch r.Raft {
 	case "own":
 		r.Raft = SubmittedRaft

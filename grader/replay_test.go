@@ -22,7 +22,7 @@ func exampleReproducer(t testing.TB) *Reproducer {
 	wasm := []byte("\x00asm\x01\x00\x00\x00")
 	sum := sha256.Sum256(wasm)
 	d := &Reproducer{
-		Format: ReproducerFormat, Grader: "v1", Kind: "module", LabName: "raft", Test: "election/initial", Seed: 3, Property: "Election Safety", Hash: "00",
+		Format: reproducerFormat, Grader: "v1", Kind: "module", LabName: "raft", Test: "election/initial", Seed: 3, Property: "Election Safety", Hash: "00",
 		Module: hex.EncodeToString(sum[:]), Go: "go1.25", Sources: map[string]string{"m/raft.go": "raft/raft.go"},
 		wasm: wasm, code: []submission.SourceFile{{Path: "raft/raft.go", Data: []byte("package raft\n")}}, files: map[string][]byte{},
 	}

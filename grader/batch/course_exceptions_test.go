@@ -97,7 +97,7 @@ func TestExceptionsInGuide(t *testing.T) {
 	}
 
 	b := &GradeBook{Students: []*Grade{ada, bob}}
-	csv := string(b.CSV())
+	csv := string(b.csv())
 	for _, want := range []string{"80 points instead of", "extension until 2026-10-08 23:59 -04:00: was ill"} {
 		if !strings.Contains(csv, want) {
 			t.Errorf("want %q in grades.csv:\n%s", want, csv)

@@ -8,7 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
-// Remove removes the named students from the given class and from the results of earlier batches, and returns their
+// remove removes the named students from the given class and from the results of earlier batches, and returns their
 // IDs. The names are written as in grades.csv. If `others` is true, students from earlier batches are removed too,
 // unless they are in the given class.
 //
@@ -16,7 +16,7 @@ import (
 // them again.
 //
 // Options.Remove does the same as part of a batch.
-func (s *Store) Remove(class *Class, names []string, others bool) ([]string, error) {
+func (s *Store) remove(class *Class, names []string, others bool) ([]string, error) {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
 		return nil, err

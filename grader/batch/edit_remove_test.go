@@ -32,7 +32,7 @@ func TestRemove(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := store.Remove(class, names, others); err != nil {
+		if _, err := store.remove(class, names, others); err != nil {
 			t.Fatal(err)
 		}
 		o := mockOptions(t, out)
@@ -84,7 +84,7 @@ func TestRemove(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := store.Remove(class, []string{"dina"}, false); err == nil {
+	if _, err := store.remove(class, []string{"dina"}, false); err == nil {
 		t.Error("an unknown name was accepted")
 	}
 }

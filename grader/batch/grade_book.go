@@ -173,8 +173,8 @@ func (s *Store) labFinder(m *Manifest, given *grader.Lab) func(r *Record) *grade
 	}
 }
 
-// JSON returns the grade book as JSON.
-func (b *GradeBook) JSON() []byte { return indentedJSON(b) }
+// json returns the grade book as JSON.
+func (b *GradeBook) json() []byte { return indentedJSON(b) }
 
 // writeJSON writes the same bytes as b.JSON returns, but encodes one student at a time to save memory.
 func (b *GradeBook) writeJSON(w io.Writer) error {
@@ -184,9 +184,9 @@ func (b *GradeBook) writeJSON(w io.Writer) error {
 	return writeInPieces(w, &frame, 2, b.Students) // the students are nested two levels deep
 }
 
-// CSV returns the grade book for spreadsheets, with a row for each student and a column for each part. Untrusted text
+// csv returns the grade book for spreadsheets, with a row for each student and a column for each part. Untrusted text
 // is escaped, so that a spreadsheet does not evaluate it as a formula.
-func (b *GradeBook) CSV() []byte {
+func (b *GradeBook) csv() []byte {
 	var parts []string
 	if len(b.Students) > 0 {
 		for _, t := range b.Students[0].Tests {

@@ -75,7 +75,7 @@ func (f *folder) saveWithCourse(c *Course) error {
 func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats []export.Format) error {
 	v := b.folder.studentView(now)
 	b.listFile("grades.csv")
-	if err := disk.Write(filepath.Join(s.dir, "grades.csv"), b.CSV()); err != nil {
+	if err := disk.Write(filepath.Join(s.dir, "grades.csv"), b.csv()); err != nil {
 		return err
 	}
 	if err := s.writeLists(b); err != nil {

@@ -156,7 +156,7 @@ func (b *batchRun) storeAttempt(a *ledger.Attempt, files *intake.Files, err erro
 		if b.o.Store.hasSubmission(a.Submission) {
 			return nil
 		}
-		return b.o.Store.PutSubmission(a.Submission, files.Zip())
+		return b.o.Store.putSubmission(a.Submission, files.Zip())
 	}
 
 	var rejection *verdict.Rejection

@@ -177,7 +177,7 @@ func (p *historyRunner) run(args []string) string {
 		p.Fatal(err)
 	}
 	b.Notes = stored.Notes
-	if file != string(b.JSON()) {
+	if file != string(b.json()) {
 		p.Errorf("grades.json differs from GradeBook.JSON:\n%s", file)
 	}
 	return strings.Join(all, " ")

@@ -295,8 +295,8 @@ func (s *Store) readTrace(key string) *storedTrace {
 	return &t
 }
 
-// PutSubmission stores a submission.
-func (s *Store) PutSubmission(hash string, zip []byte) error {
+// putSubmission stores a submission.
+func (s *Store) putSubmission(hash string, zip []byte) error {
 	return disk.WriteOnce(s.path("submissions", hash, ".zip"), zip)
 }
 

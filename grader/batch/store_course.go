@@ -93,7 +93,7 @@ func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, err
 	if c.Given != "" {
 		if given, err := intake.ReadSubmission(c.Given); err == nil { // Course.givenCode reports the error
 			version.Given = given.Hash()
-			if err := s.PutSubmission(version.Given, given.Zip()); err != nil {
+			if err := s.putSubmission(version.Given, given.Zip()); err != nil {
 				return nil, err
 			}
 		}

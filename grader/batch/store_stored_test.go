@@ -155,7 +155,7 @@ func TestReleasedResults(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			equalGrades(t, "merged", book.CSV(), want)
+			equalGrades(t, "merged", book.csv(), want)
 
 			store, err := OpenStore(results)
 			if err != nil {
@@ -171,7 +171,7 @@ func TestReleasedResults(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			equalGrades(t, "run again", book.CSV(), want)
+			equalGrades(t, "run again", book.csv(), want)
 
 			if s := strings.Join(told, "\n"); !strings.Contains(s, fmt.Sprint("keep their results: ", students)) || !strings.Contains(s, "--regrade") {
 				t.Errorf("told %q", s)

@@ -22,10 +22,10 @@ import (
 type Native struct {
 	// Path is the path of the executable.
 	Path string
-	// SourceMap maps file names in stack traces to paths in the student's folder.
-	SourceMap map[string]string
-	// Kit is the import path prefix of the support code that the grader adds to the server. It ends with a slash.
-	Kit string
+	// sourceMap maps file names in stack traces to paths in the student's folder.
+	sourceMap map[string]string
+	// kit is the import path prefix of the support code that the grader adds to the server. It ends with a slash.
+	kit string
 	// Edition is the course year that the code was written for.
 	Edition submission.Edition
 
@@ -43,11 +43,11 @@ func newNative(t *submission.Tree, program string) (*Native, error) {
 	}
 
 	n := &Native{
-		Path: filepath.Join(dir, exe(program)), SourceMap: make(map[string]string),
-		Kit: t.Module + "/" + submission.KitFolder + "/", Edition: t.Edition, dir: dir,
+		Path: filepath.Join(dir, exe(program)), sourceMap: make(map[string]string),
+		kit: t.Module + "/" + submission.KitFolder + "/", Edition: t.Edition, dir: dir,
 	}
 	for _, s := range t.Sources {
-		n.SourceMap[s.Module] = s.Path
+		n.sourceMap[s.Module] = s.Path
 	}
 	return n, nil
 }

@@ -402,17 +402,17 @@ func isHandler(fn *ast.FuncDecl) bool {
 // packageInSignature matches a qualified type such as labrpc.ClientEnd, and captures the package name.
 var packageInSignature = regexp.MustCompile(`\b([a-z]\w*)\.[A-Z]`)
 
-// BestFit is the highest result of Fit.
-const BestFit = 3
+// bestFit is the highest result of Fit.
+const bestFit = 3
 
-// Fit rates how well the package in the folder dir matches the lab. Callers use the rating to choose between labs that
+// fit rates how well the package in the folder dir matches the lab. Callers use the rating to choose between labs that
 // require packages of the same name. The result is:
 //
 //   - 0 if the package is raft, or is not in l.Packages;
 //   - 1 if the package is in l.Packages, but is not the first;
 //   - 2 if the package is l.Packages[0];
-//   - BestFit if, in addition, it imports every package that appears in the signatures of its required functions.
-func (l Lab) Fit(dir string) int { return l.FitIn(nil, dir) }
+//   - bestFit if, in addition, it imports every package that appears in the signatures of its required functions.
+func (l Lab) fit(dir string) int { return l.FitIn(nil, dir) }
 
 // FitIn is like Fit for a folder in files. If files is nil, the folder is on disk.
 func (l Lab) FitIn(files fs.FS, dir string) int {
@@ -430,7 +430,7 @@ func (l Lab) FitIn(files fs.FS, dir string) int {
 
 		fit = 2
 		if l.importsAPI(d) {
-			fit = BestFit
+			fit = bestFit
 		}
 		return true
 	})

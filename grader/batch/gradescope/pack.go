@@ -195,8 +195,8 @@ func packCourse(c *Contents, put func(name string, mode fs.FileMode, b []byte) e
 
 var isVariable = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`).MatchString
 
-// ErrNotLinux means that a file is not a program for Gradescope's machines.
-var ErrNotLinux = i18n.Errorf("expected a program for linux/amd64, because Gradescope runs that",
+// errNotLinux means that a file is not a program for Gradescope's machines.
+var errNotLinux = i18n.Errorf("expected a program for linux/amd64, because Gradescope runs that",
 	"应为 linux/amd64 的程序，因为 Gradescope 使用这种系统")
 
 // checkLinuxBinary returns an error unless the file is an executable for linux/amd64. It doesn't check for missing
@@ -205,12 +205,12 @@ var ErrNotLinux = i18n.Errorf("expected a program for linux/amd64, because Grade
 func checkLinuxBinary(name string) error {
 	f, err := elf.Open(name)
 	if err != nil {
-		return i18n.Errorf("%s: %v", "%s：%v", name, ErrNotLinux)
+		return i18n.Errorf("%s: %v", "%s：%v", name, errNotLinux)
 	}
 	defer f.Close()
 	executable := f.Type == elf.ET_EXEC || f.Type == elf.ET_DYN // ET_DYN is a position-independent executable
 	if f.Machine != elf.EM_X86_64 || !executable {
-		return i18n.Errorf("%s: %v", "%s：%v", name, ErrNotLinux)
+		return i18n.Errorf("%s: %v", "%s：%v", name, errNotLinux)
 	}
 	return nil
 }

@@ -93,7 +93,7 @@ func Address(urls string) (shown string, err error) {
 		// Don't return the error of url.Parse: it contains the URL, including the password.
 		u, err := url.Parse(strings.TrimSpace(s))
 		if err != nil || !isServerURL(u) {
-			return "", &Error{Kind: BadAddress}
+			return "", &Error{Kind: badAddress}
 		}
 		all = append(all, u.Scheme+"://"+u.Host)
 	}
@@ -213,7 +213,7 @@ func (o Options) readFiles(server string) (opts []nats.Option, _ error) {
 			err = f.option(new(nats.Options)) // an option parses its file when it is applied
 		}
 		if err != nil {
-			return nil, &Error{Kind: Denied, Server: server, Err: err, text: i18n.Sprintf("%v: %v", "%v：%v", f.expected, err)}
+			return nil, &Error{Kind: denied, server: server, cause: err, text: i18n.Sprintf("%v: %v", "%v：%v", f.expected, err)}
 		}
 		opts = append(opts, f.option)
 	}
@@ -255,11 +255,11 @@ func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f 
 			cancel()
 		}
 		if refused := q.denied.Load(); refused != nil {
-			return &Error{Kind: Denied, Server: q.server, Err: *refused}
+			return &Error{Kind: denied, server: q.server, cause: *refused}
 		}
 
 		kind, temporary := classifyError(err)
-		if kind == NoJetStream && time.Since(begin) < 5*time.Second {
+		if kind == noJetStream && time.Since(begin) < 5*time.Second {
 			temporary = true // JetStream may still be starting
 		}
 		waited := time.Since(begin)
@@ -267,13 +267,13 @@ func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f 
 		case !temporary && kind == "":
 			return err
 		case !temporary:
-			return &Error{Kind: kind, Server: q.server, Err: err}
+			return &Error{Kind: kind, server: q.server, cause: err}
 		case waited >= q.options.Patience:
-			return &Error{Kind: cmp.Or(kind, Unreachable), Server: q.server, Waited: waited.Round(time.Second), Err: err}
+			return &Error{Kind: cmp.Or(kind, Unreachable), server: q.server, waited: waited.Round(time.Second), cause: err}
 		}
 
 		if try == 2 && kind == full {
-			err = &Error{Kind: full, Server: q.server, Err: err}
+			err = &Error{Kind: full, server: q.server, cause: err}
 			if q.onFull != nil {
 				q.onFull(err)
 			}

@@ -37,7 +37,7 @@
 // jobs until that succeeds. A machine may pass the self-test and still be too small for the job, so the worker also
 // backs off, for longer after each failure in a row. It can take the same job again if no other worker is free by then.
 //
-// Workers give up on a job after [MaxTries] deliveries. JetStream could enforce this maximum too, but it would notify
+// Workers give up on a job after [maxTries] deliveries. JetStream could enforce this maximum too, but it would notify
 // nobody, so the sender would wait forever. The job's result is then "not graded" instead of zero points, because a
 // power cut looks the same as a crash that the submission caused.
 package queue

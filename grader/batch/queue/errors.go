@@ -22,12 +22,12 @@ import (
 type Kind string
 
 const (
-	BadAddress    Kind = "bad address"
+	badAddress    Kind = "bad address"
 	Unreachable   Kind = "unreachable"    // the server didn't answer within Options.Patience
-	Denied        Kind = "denied"         // authentication failed, or the user lacks a permission
-	NoJetStream   Kind = "no jetstream"   // the server runs without JetStream
-	WrongSettings Kind = "wrong settings" // the server rejects a request, usually because of its settings
-	OtherGrader   Kind = "other grader"   // a running batch needs a different version than this worker's
+	denied        Kind = "denied"         // authentication failed, or the user lacks a permission
+	noJetStream   Kind = "no jetstream"   // the server runs without JetStream
+	wrongSettings Kind = "wrong settings" // the server rejects a request, usually because of its settings
+	otherGrader   Kind = "other grader"   // a running batch needs a different version than this worker's
 	NoWorkers     Kind = "no workers"     // no worker that can grade answered within Options.Patience
 	OnlyOthers    Kind = "other workers"  // only workers of a different version answered
 
@@ -37,11 +37,11 @@ const (
 // Error explains why a queue can't be used.
 type Error struct {
 	Kind   Kind
-	Server string        // the server's URL, without credentials
-	Waited time.Duration // for Unreachable, NoWorkers and OnlyOthers: the time spent waiting
-	Ours   string        // for OtherGrader and OnlyOthers: the version of this process
-	Theirs string        // for OtherGrader and OnlyOthers: the version of the other side, or "" if it is unknown
-	Err    error         // the cause, if there is one
+	server string        // the server's URL, without credentials
+	waited time.Duration // for Unreachable, NoWorkers and OnlyOthers: the time spent waiting
+	ours   string        // for otherGrader and OnlyOthers: the version of this process
+	theirs string        // for otherGrader and OnlyOthers: the version of the other side, or "" if it is unknown
+	cause    error         // the cause, if there is one
 
 	text i18n.Text // if not empty, it replaces the general message for the Kind
 }
@@ -56,7 +56,7 @@ type translation struct{ of *Error }
 
 func (t translation) Error() string      { return t.of.Error() }
 func (t translation) Message() i18n.Text { return t.of.message() }
-func (t translation) Unwrap() error      { return t.of.Err }
+func (t translation) Unwrap() error      { return t.of.cause }
 
 // message says what failed and what to change.
 func (e *Error) message() i18n.Text {
@@ -65,12 +65,12 @@ func (e *Error) message() i18n.Text {
 	}
 
 	var cause i18n.Text
-	if e.Err != nil {
-		cause = i18n.Message(e.Err)
+	if e.cause != nil {
+		cause = i18n.Message(e.cause)
 	}
 
 	switch e.Kind {
-	case BadAddress:
+	case badAddress:
 		return i18n.Text{
 			En: "expected nats://HOST:PORT or tls://HOST:PORT, if necessary with user:password@ or token@ before the host. " +
 				"Percent-encode the special characters of a password, such as %2F for /, %2C for a comma and %25 for %",
@@ -78,41 +78,41 @@ func (e *Error) message() i18n.Text {
 				"密码里的特殊字符要用百分号编码，例如 / 写成 %2F，逗号写成 %2C，% 写成 %25",
 		}
 	case Unreachable:
-		return i18n.Sprintf("the queue at %s did not answer for %v: %v", "%s 的队列 %v 没有应答：%v", e.Server, e.Waited, cause)
-	case Denied:
-		return i18n.Sprintf("the queue at %s refuses the connection: %v", "%s 的队列拒绝连接：%v", e.Server, cause)
-	case NoJetStream:
+		return i18n.Sprintf("the queue at %s did not answer for %v: %v", "%s 的队列 %v 没有应答：%v", e.server, e.waited, cause)
+	case denied:
+		return i18n.Sprintf("the queue at %s refuses the connection: %v", "%s 的队列拒绝连接：%v", e.server, cause)
+	case noJetStream:
 		return i18n.Sprintf(
 			"the server at %s runs without JetStream: start it with nats-server -js. A server also turns JetStream off if its disk is full",
-			"%s 的服务器没有 JetStream：请用 nats-server -js 启动。磁盘已满时，服务器也会关闭 JetStream", e.Server)
-	case WrongSettings:
-		if advice := settingsAdvice(e.Err); !advice.IsZero() {
+			"%s 的服务器没有 JetStream：请用 nats-server -js 启动。磁盘已满时，服务器也会关闭 JetStream", e.server)
+	case wrongSettings:
+		if advice := settingsAdvice(e.cause); !advice.IsZero() {
 			return i18n.Sprintf("the queue at %s has unexpected settings: %v.\n%v", "%s 的队列的设置与预期不同：%v。\n%v",
-				e.Server, cause, advice)
+				e.server, cause, advice)
 		}
 		return i18n.Sprintf("the queue at %s rejects a request: %v.\nLook for the cause in the server's log.",
-			"%s 的队列拒绝了请求：%v。\n请在服务器的日志里查找原因。", e.Server, cause)
+			"%s 的队列拒绝了请求：%v。\n请在服务器的日志里查找原因。", e.server, cause)
 	case full:
 		return i18n.Sprintf(
 			"the queue at %s is full: %v.\nFree space on the server's disk, or raise the limit: max_file_store of the server, max_file of the account, or max_bytes of the RAFTLAB streams.",
 			"%s 的队列已满：%v。\n请腾出服务器的磁盘空间，或提高限额：服务器的 max_file_store、账户的 max_file，或 RAFTLAB 各个流的 max_bytes。",
-			e.Server, cause)
-	case OtherGrader:
-		theirs := i18n.Verbatim(e.Theirs)
-		if e.Theirs == "" {
+			e.server, cause)
+	case otherGrader:
+		theirs := i18n.Verbatim(e.theirs)
+		if e.theirs == "" {
 			theirs = i18n.New("an earlier release", "更早的版本")
 		}
 		return i18n.Sprintf(
 			"the batch that is running at %s has work for %v, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
-			"%s 上正在运行的批次需要 %v，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, theirs, e.Ours)
+			"%s 上正在运行的批次需要 %v，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.server, theirs, e.ours)
 	case NoWorkers:
 		return i18n.Sprintf("no worker answered at %s for %v. Start some: grade batch worker --queue URL",
-			"%s 上 %v 没有 worker 应答。请启动：grade batch worker --queue URL", e.Server, e.Waited)
+			"%s 上 %v 没有 worker 应答。请启动：grade batch worker --queue URL", e.server, e.waited)
 	case OnlyOthers:
 		return i18n.Sprintf(
 			"only workers of another version answered at %s for %v: they are %s, and this batch needs %s.\nInstall the same versions of grade and Go everywhere.",
 			"%s 上 %v 只有其他版本的 worker 应答：它们是 %s，而这个批次需要 %s。\n请在各处安装相同版本的 grade 和 Go。",
-			e.Server, e.Waited, e.Theirs, e.Ours)
+			e.server, e.waited, e.theirs, e.ours)
 	}
 	return i18n.Verbatim(string(e.Kind))
 }
@@ -157,12 +157,12 @@ var errWrongStream = i18n.Errorf(
 
 // errNoQueue is the error for a server that lacks one of the queue's streams, if the client may not create it.
 func errNoQueue(server, missing string) error {
-	return &Error{Kind: WrongSettings, Server: server, text: i18n.Sprintf(
+	return &Error{Kind: wrongSettings, server: server, text: i18n.Sprintf(
 		"the server at %s has no queue of grade: %s is missing.\nCheck the address and the account. If the server has lost all its data, leave out --queue.",
 		"%s 的服务器上没有 grade 的队列：缺少 %s。\n请检查地址和账户。如果服务器的数据已全部丢失，请去掉 --queue。", server, missing)}
 }
 
-// settingsAdvice says which setting to change after an error of the kind WrongSettings. The text is empty if that is
+// settingsAdvice says which setting to change after an error of the kind wrongSettings. The text is empty if that is
 // unknown.
 func settingsAdvice(err error) i18n.Text {
 	switch {
@@ -211,9 +211,9 @@ func classifyError(err error) (kind Kind, temporary bool) {
 		errors.As(err, &cert), errors.As(err, &authority), errors.As(err, &host), errors.As(err, &record),
 		errors.Is(err, nats.ErrSecureConnRequired), errors.Is(err, nats.ErrSecureConnWanted),
 		strings.Contains(err.Error(), "tls: "), strings.Contains(err.Error(), "nkeys: "):
-		return Denied, false
+		return denied, false
 	case errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount):
-		return NoJetStream, false
+		return noJetStream, false
 	case errors.Is(err, nats.ErrConnectionClosed):
 		// The connection is closed permanently. nats.go stops reconnecting after two failed logins.
 		return Unreachable, false
@@ -229,7 +229,7 @@ func classifyError(err error) (kind Kind, temporary bool) {
 	case errors.As(err, &api) && (api.Code == 503 || api.Code == 404):
 		return "", true
 	case errors.As(err, &api), errors.Is(err, nats.ErrMaxPayload), errors.Is(err, errWrongStream):
-		return WrongSettings, false
+		return wrongSettings, false
 	}
 
 	var syscallErr *os.SyscallError

@@ -41,9 +41,9 @@ func TestLimitsOfTheServer(t *testing.T) {
 		kind    Kind
 		setting string
 	}{
-		{"max_payload: 64KB", WrongSettings, "max_payload"},
-		{account("max_bytes_required: true"), WrongSettings, "max_bytes_required"},
-		{account("max_streams: 2"), WrongSettings, "JetStream"},
+		{"max_payload: 64KB", wrongSettings, "max_payload"},
+		{account("max_bytes_required: true"), wrongSettings, "max_bytes_required"},
+		{account("max_streams: 2"), wrongSettings, "JetStream"},
 		{account("max_file: 100KB"), full, "max_file"},
 		{"jetstream { max_file_store: 100KB }", full, "max_file_store"},
 	} {
@@ -73,7 +73,7 @@ func TestAdviceForServerErrors(t *testing.T) {
 	for code, advice := range map[jetstream.ErrorCode]string{10026: "Raise", 10049: "server's log", storeFailed: "server's log"} {
 		cause := &jetstream.APIError{Code: 500, ErrorCode: code, Description: "permission denied"}
 		kind, _ := classifyError(cause)
-		if err := error(&Error{Kind: kind, Err: cause}); !strings.Contains(err.Error(), advice) || !errors.Is(err, cause) {
+		if err := error(&Error{Kind: kind, cause: cause}); !strings.Contains(err.Error(), advice) || !errors.Is(err, cause) {
 			t.Errorf("%d: %v", code, err)
 		}
 	}
@@ -93,7 +93,7 @@ func TestWorkerMayNotFetch(t *testing.T) {
 	{ user: a, password: p, permissions: { publish: { deny: ["$JS.API.CONSUMER.MSG.NEXT.>"] } } }
 ] }`)
 	err := <-startWorker(t, newWorker(t, Options{URL: strings.Replace(s.URL(), "//", "//a:p@", 1), Patience: time.Minute}))
-	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != Denied {
+	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != denied {
 		t.Error(err)
 	}
 }

@@ -93,7 +93,7 @@ func (k *workerState) checkHealth(ctx context.Context, failedAt time.Time) {
 		}
 		err := k.checkIdle(ctx)
 		if errors.Is(err, errIdle) {
-			err = &Error{Kind: NoWorkers, Server: k.server, text: i18n.Sprintf(
+			err = &Error{Kind: NoWorkers, server: k.server, text: i18n.Sprintf(
 				"this worker gives up, because it fails its self-test: %v\nRepair this machine, and start the worker again.",
 				"这个 worker 没有通过自检，所以退出：%v\n请修复这台机器，然后重新启动 worker。", k.status().Problem)}
 		}

@@ -113,7 +113,7 @@ func TestUnhealthyWorker(t *testing.T) {
 	o := Options{URL: natstest.Start(t).URL()}
 	j := emptyJob(t, batch.Version())
 	w := newWorker(t, o)
-	w.Slots = MaxTries + 1
+	w.Slots = maxTries + 1
 	took, recovered := collect(&w.Options, Took), collect(&w.Options, workerRecovered)
 	tmp := filepath.Join(t.TempDir(), "lost")
 	t.Setenv("TMPDIR", tmp)

@@ -244,7 +244,7 @@ func TestOtherGraderIsRefused(t *testing.T) {
 	batches.Go(func() { send(t.Context(), o, j) })
 
 	err := <-startWorker(t, newWorker(t, o))
-	checkError(t, "the worker", err, OtherGrader,
+	checkError(t, "the worker", err, otherGrader,
 		"work for grader v0.0.0-other, go1.", "this worker is grader "+batch.Version())
 }
 
@@ -344,7 +344,7 @@ func TestJobThatKillsWorkersIsAbandoned(t *testing.T) {
 	}
 
 	// Imitate workers that take the job and then die.
-	for try := 1; try <= MaxTries; try++ {
+	for try := 1; try <= maxTries; try++ {
 		m, err := cons.Next(jetstream.FetchMaxWait(20 * time.Second))
 		if err != nil {
 			t.Fatal(err)
@@ -457,23 +457,23 @@ func TestUnusableServers(t *testing.T) {
 		kind     Kind
 		contains string
 	}{
-		{"wrong password", Options{URL: at("ann:wr0ng@", protected)}, Denied, "Authorization Violation"},
-		{"no password", Options{URL: protected.URL()}, Denied, "Authorization Violation"},
-		{"no JetStream", Options{URL: plain.URL()}, NoJetStream, "nats-server -js"},
+		{"wrong password", Options{URL: at("ann:wr0ng@", protected)}, denied, "Authorization Violation"},
+		{"no password", Options{URL: protected.URL()}, denied, "Authorization Violation"},
+		{"no JetStream", Options{URL: plain.URL()}, noJetStream, "nats-server -js"},
 		{"nobody there", Options{URL: at("ann:s3cret@", nobody), Patience: time.Second}, Unreachable, "did not answer for 1s"},
-		{"another stream", Options{URL: other.URL()}, WrongSettings, workStream},
-		{"no such credentials", Options{URL: protected.URL(), Creds: filepath.Join(dir, "ann.creds")}, Denied, "ann.creds"},
-		{"no address", Options{URL: "127.0.0.1:4222"}, BadAddress, "nats://HOST:PORT"},
-		{"http", Options{URL: "http://ann:s3cret@host"}, BadAddress, "nats://HOST:PORT"},
-		{"a password with a #", Options{URL: "nats://ann:s3cret#x@host"}, BadAddress, "nats://HOST:PORT"},
-		{"a number and a #", Options{URL: "nats://ann:12#s3cret@host"}, BadAddress, "Percent-encode"},
-		{"a password with a /", Options{URL: "nats://ann:s3cret/x@host"}, BadAddress, "%2F for /"},
-		{"a password with a comma", Options{URL: "nats://ann:s3cret,x@host"}, BadAddress, "%2C for a comma"},
-		{"a password with a %", Options{URL: "nats://ann:s3cret%x@host"}, BadAddress, "%25 for %"},
-		{"no authority", Options{URL: protected.URL(), CA: "doc.go"}, Denied, "--queue-ca: expected"},
-		{"no credentials", Options{URL: protected.URL(), Creds: dir}, Denied, "--queue-creds: expected"},
-		{"no certificate", Options{URL: protected.URL(), Cert: "doc.go", Key: "doc.go"}, Denied, "--queue-key: expected"},
-		{"a port that is none", Options{URL: "nats://ann:s3cret@host:port"}, BadAddress, "nats://HOST:PORT"},
+		{"another stream", Options{URL: other.URL()}, wrongSettings, workStream},
+		{"no such credentials", Options{URL: protected.URL(), Creds: filepath.Join(dir, "ann.creds")}, denied, "ann.creds"},
+		{"no address", Options{URL: "127.0.0.1:4222"}, badAddress, "nats://HOST:PORT"},
+		{"http", Options{URL: "http://ann:s3cret@host"}, badAddress, "nats://HOST:PORT"},
+		{"a password with a #", Options{URL: "nats://ann:s3cret#x@host"}, badAddress, "nats://HOST:PORT"},
+		{"a number and a #", Options{URL: "nats://ann:12#s3cret@host"}, badAddress, "Percent-encode"},
+		{"a password with a /", Options{URL: "nats://ann:s3cret/x@host"}, badAddress, "%2F for /"},
+		{"a password with a comma", Options{URL: "nats://ann:s3cret,x@host"}, badAddress, "%2C for a comma"},
+		{"a password with a %", Options{URL: "nats://ann:s3cret%x@host"}, badAddress, "%25 for %"},
+		{"no authority", Options{URL: protected.URL(), CA: "doc.go"}, denied, "--queue-ca: expected"},
+		{"no credentials", Options{URL: protected.URL(), Creds: dir}, denied, "--queue-creds: expected"},
+		{"no certificate", Options{URL: protected.URL(), Cert: "doc.go", Key: "doc.go"}, denied, "--queue-key: expected"},
+		{"a port that is none", Options{URL: "nats://ann:s3cret@host:port"}, badAddress, "nats://HOST:PORT"},
 	} {
 		var told []string
 		c.o.Tell = func(e Event) { told = append(told, fmt.Sprint(e)) }

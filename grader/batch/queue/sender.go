@@ -312,15 +312,15 @@ func (g *senderState) checkWorkers() error {
 	}
 
 	if waited := time.Since(g.lastActivity); waited > g.options.Patience {
-		err := &Error{Kind: NoWorkers, Server: g.server, Waited: waited.Round(time.Second), Ours: g.name}
+		err := &Error{Kind: NoWorkers, server: g.server, waited: waited.Round(time.Second), ours: g.name}
 		if sick := g.lastSick; sick != nil {
 			err.text = i18n.Sprintf(
 				"no worker at %s could grade for %v. The worker on %s fails its self-test: %v\nRepair that machine, or start a worker on another one.",
 				"%s 上 %v 没有能评分的 worker。%s 上的 worker 没有通过自检：%v\n请修复那台机器，或在别的机器上启动 worker。",
-				g.server, err.Waited, sick.Machine, sick.Problem)
+				g.server, err.waited, sick.Machine, sick.Problem)
 		} else if e.Others > 0 {
 			err.Kind = OnlyOthers
-			err.Theirs = e.Other
+			err.theirs = e.Other
 		}
 		return err
 	}

@@ -92,7 +92,7 @@ func TestTLS(t *testing.T) {
 		begin := time.Now()
 		_, err := connect(t.Context(), o)
 		var e *Error
-		if !errors.As(err, &e) || e.Kind != Denied {
+		if !errors.As(err, &e) || e.Kind != denied {
 			t.Errorf("%s: %v after %v", name, err, time.Since(begin))
 		}
 	}
@@ -135,7 +135,7 @@ func TestPermissions(t *testing.T) {
 	}
 
 	_, err := connect(t.Context(), as("lacks"))
-	checkError(t, "without a permission", err, Denied)
+	checkError(t, "without a permission", err, denied)
 	if want := "permissions violation"; err != nil && !strings.Contains(strings.ToLower(err.Error()), want) {
 		t.Errorf("without a permission: want %q in the error: %v", want, err)
 	}

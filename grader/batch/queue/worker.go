@@ -33,9 +33,9 @@ type Worker struct {
 // DefaultAckWait is the default for Worker.AckWait. A busy worker reports that it is alive three times per AckWait.
 const DefaultAckWait = 30 * time.Second
 
-// MaxTries is how often a job is tried before it is abandoned. Restarting the NATS server or stopping a worker also
+// maxTries is how often a job is tried before it is abandoned. Restarting the NATS server or stopping a worker also
 // uses up a try, so an abandoned job doesn't prove that the submission is at fault.
-const MaxTries = 5
+const maxTries = 5
 
 // workerState is the state of one call of Worker.Work.
 type workerState struct {
@@ -156,7 +156,7 @@ func (k *workerState) subscribe(ctx context.Context) (jetstream.Consumer, error)
 		Durable: k.consumerName(), Description: k.name(),
 		FilterSubject: workSubjects + "." + k.grader + ".*", AckPolicy: jetstream.AckExplicitPolicy, AckWait: k.w.AckWait,
 		// Let the server redeliver without a limit. If it gave up, the message would silently stay in the stream.
-		// Instead, a worker gives up after MaxTries and stores a result that says so.
+		// Instead, a worker gives up after maxTries and stores a result that says so.
 		MaxDeliver: -1, MaxAckPending: -1, InactiveThreshold: retention,
 	})
 }
@@ -277,7 +277,7 @@ func (k *workerState) checkIdle(ctx context.Context) error {
 	if err != nil || len(waiting) > 0 {
 		return err
 	}
-	return &Error{Kind: OtherGrader, Server: k.server, Ours: k.name(), Theirs: *needed}
+	return &Error{Kind: otherGrader, server: k.server, ours: k.name(), theirs: *needed}
 }
 
 // handle grades the job in a message. ok is false if the grading failed because of this machine.
@@ -308,7 +308,7 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	tries := int(meta.NumDelivered)
 	k.notify(Event{Kind: Took, Key: order.Key, Tries: tries})
 	j := &batch.Job{Key: order.Key, Submission: order.Submission, Spec: order.Spec}
-	if tries > MaxTries {
+	if tries > maxTries {
 		r := j.Abandon(
 			i18n.Sprintf("%d workers were lost while grading it", "有 %d 个工作进程在评分时丢失", tries-1),
 			i18n.New("This submission may crash machines: grade it alone, on a machine that you can afford to lose.",
@@ -345,7 +345,7 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	if !settled {
 		k.reportFailure(textError(rec.Reason))
 	}
-	if !settled && tries < MaxTries {
+	if !settled && tries < maxTries {
 		// This machine failed, not the submission. Another machine may succeed.
 		k.notify(Event{Kind: Finished, Key: order.Key, Verdict: string(rec.Verdict), Err: textError(rec.Reason)})
 		return false, k.retry(ctx, func(context.Context) error { return m.NakWithDelay(returnDelay) })
