@@ -22,8 +22,6 @@ import (
 type Native struct {
 	// Path is the path of the executable.
 	Path string
-	// sourceMap maps file names in stack traces to paths in the student's folder.
-	sourceMap map[string]string
 	// kit is the import path prefix of the support code that the grader adds to the server. It ends with a slash.
 	kit string
 	// Edition is the course year that the code was written for.
@@ -42,14 +40,8 @@ func newNative(t *submission.Tree, program string) (*Native, error) {
 		return nil, tempDirError(err)
 	}
 
-	n := &Native{
-		Path: filepath.Join(dir, exe(program)), sourceMap: make(map[string]string),
-		kit: t.Module + "/" + submission.KitFolder + "/", Edition: t.Edition, dir: dir,
-	}
-	for _, s := range t.Sources {
-		n.sourceMap[s.Module] = s.Path
-	}
-	return n, nil
+	kit := t.Module + "/" + submission.KitFolder + "/"
+	return &Native{Path: filepath.Join(dir, exe(program)), Edition: t.Edition, kit: kit, dir: dir}, nil
 }
 
 // nativeBuild compiles t to n.Path, with the patches ps applied to the standard library. flags are additional flags

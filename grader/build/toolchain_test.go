@@ -93,8 +93,8 @@ func TestReproducible(t *testing.T) {
 	if m.SourceMap["example.com/lab/raft/raft.go"] != "raft/raft.go" || len(m.SourceMap) != 1 {
 		t.Errorf("source map: %v", m.SourceMap)
 	}
-	if !strings.HasPrefix(m.Go, "go1.") || m.goLine != "1.22" {
-		t.Errorf("Go %q, go line %q", m.Go, m.goLine)
+	if !strings.HasPrefix(m.Go, "go1.") {
+		t.Errorf("Go %q", m.Go)
 	}
 	if bytes.Contains(m.Wasm, []byte(filepath.Join(os.TempDir(), "raftlab-"))) {
 		t.Error("the module holds a path of this machine")

@@ -67,7 +67,7 @@ func (r *Report) render(write func(*Report)) string {
 
 // endWithResult implements Result for a terminal.
 func (r *Report) endWithResult(res *grader.Result) {
-	problems := r.withChosenExample(ranking.Problems(res))
+	problems := ranking.Problems(res)
 	withheld := failuresOf(res)
 	r = r.skippingWithheld(withheld)
 	if r.opts.Ending.Summary == "" {

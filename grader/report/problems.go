@@ -178,16 +178,6 @@ func (r *Report) writeFolded(res *grader.Result, problems []ranking.Problem) {
 	}
 }
 
-// withChosenExample applies Options.First.
-func (r *Report) withChosenExample(problems []ranking.Problem) []ranking.Problem {
-	if r.opts.First != nil && len(problems) > 0 && problems[0].Example != nil {
-		chosen := ranking.FailureProblem(r.opts.First)
-		chosen.Effect, chosen.Tests = problems[0].Effect, problems[0].Tests
-		problems[0] = chosen
-	}
-	return problems
-}
-
 // labelOf returns the words that precede the message of a failed test. The test's description may be empty.
 func (r *Report) labelOf(name, description string) string {
 	if description == "" {

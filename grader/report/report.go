@@ -28,10 +28,6 @@ type Options struct {
 	// WholeParts means that the user selected whole parts of the lab, not individual tests. Only then may the report
 	// say that a passing part is done.
 	WholeParts bool
-	// First, if not nil, is a failing test that was already shown to the student while the grading ran. The short
-	// report then explains First instead of the test that [FixFirst] chooses. The caller must make sure that both
-	// tests fail for the same cause.
-	First *grader.TestResult
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
 	HideSeeds bool

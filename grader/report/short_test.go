@@ -71,13 +71,6 @@ func TestUnwrittenCodeComesBeforeALaterPartsLine(t *testing.T) {
 	}
 }
 
-func TestSummaryRepeatsTheEarlyFailure(t *testing.T) {
-	res := withCauses(7, 7)
-	first := &res.Parts[1].Tests[0]
-	first.Failure.Message = i18n.Verbatim("the early symptom")
-	checkReport(t, renderUnwrapped(report.Options{First: first}, res), `^part1/rejoin .* the early symptom `, `!part0/rejoin`)
-}
-
 func TestNodesHaveOneName(t *testing.T) {
 	res := sampleResult()
 	res.Parts[1].Tests[2].Failure.Found = i18n.Verbatim("S0: 1, S1: 2")
