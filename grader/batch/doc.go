@@ -41,13 +41,13 @@
 // Input files often leave something open, such as which attempt a time belongs to. [Report] lists every assumption
 // that a grade rests on, because a wrong assumption would otherwise change the grade silently. The instructor can
 // confirm an assumption only after a command has shown it. Until then, the uploads leave out the students whom it may
-// affect. A suspicious setting such as max_days = 0 causes a warning
-// instead of an error, because course files that are already stored must still open.
+// affect. A suspicious setting such as max_days = 0 causes a warning instead of an error, because course files that are
+// already stored must still open.
 //
 // # Stages
 //
 // A file's name begins with its stage, and each stage uses only the earlier ones. TestStagesOfGrader lists them.
 //
-// The packages in grader/batch/internal read the input, store the ledger and derive the students. None of them builds
-// or runs a submission.
+// The packages in grader/internal/course read the input. Those in this folder's internal store the ledger, derive the
+// students, compare their code, and limit a grading's process. Packages queue and gradescope grade on other machines.
 package batch

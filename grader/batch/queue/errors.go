@@ -41,7 +41,7 @@ type Error struct {
 	waited time.Duration // for Unreachable, NoWorkers and OnlyOthers: the time spent waiting
 	ours   string        // for otherGrader and OnlyOthers: the version of this process
 	theirs string        // for otherGrader and OnlyOthers: the version of the other side, or "" if it is unknown
-	cause    error         // the cause, if there is one
+	cause  error         // the cause, if there is one
 
 	text i18n.Text // if not empty, it replaces the general message for the Kind
 }
