@@ -667,7 +667,7 @@ func buildPlanted(t *testing.T) string {
 	path := func(name string) string {
 		switch name {
 		case "reference":
-			return filepath.Join(here, "..", "grader", "reference", "reference.go")
+			return filepath.Join(here, "..", "internal", "sim", "reference", "reference.go")
 		case "kv":
 			return filepath.Join(here, "kv_test.go")
 		}
