@@ -211,13 +211,14 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 
 # The scripts of grader/cli print the stored reports and the clinic's studies, so those come first.
 golden: reports ## rewrite the expected outputs in testdata and in the guides
-	$(GO_TEST) ./raft ./grader/submission -update
+	$(GO_TEST) ./raft ./grader/submission ./grader/internal/course/intake -update
 	$(GO_TEST) ./grader/batch -run '^Test(UploadCases|RealMoodleFiles|RefusedTablesAndSettings|WordingOfQuestionsAboutTables)$$' -update
 	$(GO_TEST) ./grader/internal/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
 	$(GO_TEST) ./grader/cli -run '^Test(Scripts|Tour|Guides)$$' -update
 
 # Only the packages that import internal/dev/golden know the flag -update.
-EXPLAINING = $$(git grep --untracked -l internal/dev/golden\" grader/report grader/explain | sed 's|\(.*\)/.*|./\1|' | uniq)
+EXPLAINING_FOLDERS = grader/report grader/explain grader/internal/export
+EXPLAINING = $$(git grep --untracked -l internal/dev/golden\" $(EXPLAINING_FOLDERS) | sed 's|\(.*\)/.*|./\1|' | uniq)
 
 reports: ## the quick part of golden: refresh the stored results, and rewrite their reports and the other explanations
 	$(GO_TEST) ./grader/internal/acceptance -run '^TestStoredResultsAreFresh$$' -update
