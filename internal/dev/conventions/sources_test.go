@@ -16,6 +16,8 @@ import (
 	"testing"
 )
 
+const repository = "../../.."
+
 // A source is a Go file of the repository.
 type source struct {
 	*ast.File
@@ -25,7 +27,7 @@ type source struct {
 
 // parseSources parses all Go files of the repository, except for test data, build output and dependencies.
 func parseSources(t *testing.T) (all []source) {
-	root := os.DirFS("../../..")
+	root := os.DirFS(repository)
 	lines := token.NewFileSet()
 	err := fs.WalkDir(root, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil {
@@ -56,9 +58,8 @@ func parseSources(t *testing.T) (all []source) {
 	return all
 }
 
-// The package internal/sim/request has a constant for each operation that a lab's test can ask of a
-// server. A switch or a map literal that mentions one of these constants must mention all of them, so that a new
-// operation can't be overlooked.
+// Package request has a constant for each operation that a lab's test can ask of a server. A switch or a map literal
+// that mentions one of these constants must mention all of them, so that a new operation can't be overlooked.
 func TestEachReaderKnowsEachRequest(t *testing.T) {
 	var requests []string
 	// readers lists the case expressions of each switch, and the keys of each composite literal. It is indexed by

@@ -14,7 +14,7 @@ import (
 // ones.
 var stages = map[string]string{
 	"grader": "doc result lab program run verdict cause races replay hunt recording interview livecluster",
-	"grader/batch": `doc aliases version format course input store assignment folder grade feedback review upload report
+	"grader/batch": `doc version format course input store assignment folder grade feedback review upload report
 		run edit verify semester`,
 }
 

@@ -3,6 +3,7 @@ package conventions_test
 import (
 	"go/ast"
 	"go/types"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -10,14 +11,14 @@ import (
 )
 
 // userFolders contains the packages that write into the folders of learners and instructors.
-const userFolders = "grader/cli grader/internal/course grader/internal/learn grader/internal/export grader/batch grader/report grader/debug"
+const userFolders = `grader/cli grader/batch grader/report grader/debug
+	grader/internal/course grader/internal/learn grader/internal/export internal/archive`
 
 // writesInPlace lists the functions that leave a partial file or folder behind if they fail.
 var writesInPlace = []string{"os.WriteFile", "os.Create", "os.CopyFS", "os.OpenFile"}
 
 // mayWriteInPlace maps each folder or function that may call one of writesInPlace to the reason.
 var mayWriteInPlace = map[string]string{
-	"internal/disk":                         "implements the atomic writes",
 	"grader/internal/learn/realcluster/lab": "is copied into learners' modules, and can't import our packages",
 	"grader/batch.writeJPlag":               "fills a folder that is deleted and written again as a whole",
 	"grader/batch/gradescope.writeSkeleton": "writes into a temporary folder",
@@ -25,6 +26,12 @@ var mayWriteInPlace = map[string]string{
 
 // A full disk must never cost users their work, so their files are changed only through package disk.
 func TestUsersFilesAreWrittenAtomically(t *testing.T) {
+	for folder := range strings.FieldsSeq(userFolders) {
+		if _, err := os.Stat(path.Join(repository, folder)); err != nil {
+			t.Errorf("update userFolders: %v", err)
+		}
+	}
+
 	for _, src := range parseSources(t) {
 		pkg := path.Dir(src.name)
 		if !isInside(pkg, userFolders) || strings.HasSuffix(src.name, "_test.go") || isExempt(pkg) {
