@@ -48,6 +48,9 @@
 //
 // A file's name begins with its stage, and each stage uses only the earlier ones. TestStagesOfGrader lists them.
 //
-// The packages in grader/internal/course read the input. Those in this folder's internal store the ledger, derive the
-// students, compare their code, and limit a grading's process. Packages queue and gradescope grade on other machines.
+// # Other packages
+//
+// The packages in grader/internal/course read the instructor's files. In grader/batch/internal, package ledger stores
+// the inputs, roster derives the students, policy applies the late policy, similar compares code, and confine limits a
+// grading's process. Packages queue and gradescope grade on other machines.
 package batch

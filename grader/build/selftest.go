@@ -10,7 +10,7 @@ import (
 //go:embed internal/selftest/raft.go internal/selftest/adapter
 var selfTestFiles embed.FS
 
-// prepareSelfTest returns the source tree of the small server in the folder selftest, which tests whether a Go release
+// prepareSelfTest returns the source tree of the small server in internal/selftest, which tests whether a Go release
 // works with the grader. Compiling this tree also puts the standard library into the build cache.
 func prepareSelfTest(goVersion string) (*submission.Tree, error) {
 	lab := selfTestLab()

@@ -18,7 +18,7 @@
 // # The live run
 //
 // "grade debug --editor" repeats a run with all of the student's servers in one native process, so that Delve can stop
-// them at breakpoints. The names of its files begin with "live".
+// them at breakpoints. The files live*.go implement this debugger.
 //
 // [Prepare] creates a [Session] for a run, and [Session.Debug] starts Delve. The simulator stays in the grader's
 // process and sends the servers one event at a time. While a server is stopped, the simulation waits and no virtual

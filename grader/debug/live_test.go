@@ -1,7 +1,7 @@
 package debug
 
 // This file tests debugging sessions. A session records a run in the WebAssembly sandbox, and repeats it with natively
-// compiled servers. Several tests attach to Delve as an editor would, with the client in dap_test.go.
+// compiled servers. Several tests attach to Delve as an editor would, with the client in live_dap_test.go.
 
 import (
 	"errors"

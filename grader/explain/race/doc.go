@@ -2,6 +2,6 @@
 // implements the command "grade race". The package serves raftlab itself and is not meant for use by other modules.
 //
 // Start with [Run]. Its [Result] lists the races both by pair of lines and by variable. Failed tests are listed too,
-// but nothing is graded. The detector itself is in grader/explain/racedetector, whose package comment
-// explains what it finds and what it can miss.
+// but nothing is graded. The detector itself is in package racedetector, whose comment explains what it finds and what
+// it can miss.
 package race

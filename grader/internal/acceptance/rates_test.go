@@ -1,8 +1,8 @@
 package acceptance
 
 // This file measures how reliably the labs' tests find bugs that were planted in correct servers. A test that finds a
-// bug only one time in three can look perfect if it always gets the same seeds and the same Raft implementation. "make
-// rates" therefore varies both.
+// bug only one time in three can look perfect if it always gets the same seeds and the same Raft implementation.
+// TestRates therefore varies both.
 
 import (
 	"fmt"

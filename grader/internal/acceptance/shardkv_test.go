@@ -109,7 +109,6 @@ func TestSweepNamesItsRound(t *testing.T) {
 	f := all[slices.IndexFunc(all, func(f fixture) bool { return f.name == "bugs-shardkv/late-deletion-obeyed" })]
 	p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
 
-	// This is the test's name in earlier releases.
 	test := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^fencing/sweep_overtaken$")}).Parts[0].Tests[0]
 	if test.Failure == nil {
 		t.Fatalf("%s passes", test.Name)

@@ -456,7 +456,7 @@ var statements = []statement{
 			return i >= 0 && secondsText(c.records[i].T) == c.words[1]
 		}),
 	newStatement("The test tries one fault per round. This round passes on a fresh cluster, so the earlier rounds or the timing matter too.",
-		// The round passes in another run, which grader/rounds_test.go checks. This run must then be the whole one.
+		// The round passes in another run, which grader/run_rounds_test.go checks. This run must then be the whole one.
 		func(c *traceChecker) bool { return c.onlyRound == 0 }),
 	newStatement("At ANY s, ANY got an error from ANY", func(c *traceChecker) bool {
 		return slices.ContainsFunc(c.records, func(r sim.Record) bool {

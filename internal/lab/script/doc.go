@@ -32,8 +32,8 @@
 // script covers. Only "grade hunt" searches through many random scenarios.
 //
 // Tests have few seeds by default, because adding a missing case finds more bugs in less time than adding seeds.
-// However, with one program and fixed seeds, a test that finds a bug in one of three runs can look perfect. "make
-// rates" therefore measures detection rates with several programs and seeds.
+// However, with one program and fixed seeds, a test that finds a bug in one of three runs can look perfect. TestRates
+// in package acceptance therefore measures detection rates with several programs and seeds.
 //
 // The seed also chooses sizes, because programs have thresholds that a test cannot know, such as the number of entries
 // in one message. Most commands are unique, because equal commands would hide that an entry was overwritten.

@@ -9,5 +9,5 @@
 // the remaining code. That is why it runs its own type check: the grader's type check stops at a syntax error. gopls
 // is no alternative, because it is large and needs to start processes, which a browser can't do.
 //
-// The package deals only with Go source code. It must not depend on the labs, the website or the grader.
+// The package deals only with Go source code. It must not depend on the labs' tests, the website or the grader.
 package editor

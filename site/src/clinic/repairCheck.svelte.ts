@@ -1,8 +1,8 @@
 // Checks the learner's repair of a case in two stages, like the check of an exercise:
 //
 // 1. The case's own test runs while the learner waits. Its result appears at once.
-// 2. If it passes, the lab's other tests run in the background. The Go package grader/internal/learn/repair then decides whether the
-//    server is repaired, as it does for `grade clinic`.
+// 2. If it passes, the lab's other tests run in the background. The Go package grader/internal/learn/repair
+//    then decides whether the server is repaired, as it does for `grade clinic`.
 import type { Lang } from '../base/lang.ts';
 import type { Failure, Files, Outcome, Text } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';

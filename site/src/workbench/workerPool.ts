@@ -135,7 +135,7 @@ interface LoadedProgram extends BuiltProgram {
   runs: Run[];
 }
 
-/** An exam's result after a broken rule or a data race has failed it. The Go package grader/internal/learn/repair decides that. */
+/** An exam's result after a broken rule or a data race has failed it, as the Go package repair decides. */
 interface BrokenRule {
   result: Result;
   /** The grading's runs, followed by those of the exam's scripts. */

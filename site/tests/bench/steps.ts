@@ -2,7 +2,7 @@
 //
 //   npm run bench:steps -- [SITE_FOLDER [STEP...]]
 //
-// The default is the folder dist, and the steps 2, 13 and 24. The folder may be the website of an earlier release, so
+// The default is the folder dist, and the steps 2, 13 and 24. The folder may be the website of another release, so
 // that two releases can be compared. The environment variable PAUSE sets the learner's pause, in seconds. Wall times
 // are meaningful only on an idle machine, so each printed row includes the machine's load average.
 import { loadavg } from 'node:os';

@@ -22,7 +22,7 @@ import { root } from './engine.ts';
 
 const folder = `${root}site/public/toolchain/`;
 
-/** The functions that wasm/grader exports. Structured arguments and results are mostly JSON strings. */
+/** The functions that grader/web exports. Structured arguments and results are mostly JSON strings. */
 interface Api {
   lab(name?: string): string;
   library(manifest: string, exported: Uint8Array): string;

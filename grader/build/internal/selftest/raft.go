@@ -1,5 +1,5 @@
 // Package raft is a test server that the grader compiles and runs once for each Go release, before it grades with that
-// release. It serves raftlab itself, and is not meant for use by other modules.
+// release.
 //
 // On request, the server sleeps, polls the clock, spins or overflows its stack. The grader checks that the sandbox
 // handles each of these cases correctly.

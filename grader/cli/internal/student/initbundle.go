@@ -133,7 +133,7 @@ func skeletonFS(files map[string][]byte) (fs.FS, error) {
 	return txtar.FS(&archive)
 }
 
-// installAdvice matches a message in the skeletons' tests, which differs in a lab that was copied from an older release.
+// installAdvice matches a message in the skeletons' tests, whose wording may differ in a copy of a built-in lab.
 var installAdvice = regexp.MustCompile(`"grade is not installed: .*"`)
 
 // isFromBuiltinSkeleton reports whether the skeleton of a built-in lab has a file with this name and content.

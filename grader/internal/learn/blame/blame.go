@@ -4,10 +4,10 @@
 // fills in one gap in the source code. Each exercise also has its "own check", a unit test of the function with that
 // gap. All other tests run a whole cluster, and depend on all exercises so far.
 //
-// The grade command calls [Folder.Blame]. The website calls [Question.Answer] through wasm/grader, so both follow the
+// The grade command calls [Folder.Blame]. The website calls [Question.Answer] through package web, so both follow the
 // same logic.
 //
-// Callers pass in the description of the exercises. This package must not import labs/steps, because that would put
+// Callers pass in the description of the exercises. This package must not import package steps, because that would put
 // the solutions into the website's grader.
 package blame
 
