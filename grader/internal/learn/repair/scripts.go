@@ -1,6 +1,6 @@
 package repair
 
-// This file runs the judge's scripts, which are in the folder scripts. The lab's tests send only the requests that their
+// This file runs the judge's scripts, which are in examrules. The lab's tests send only the requests that their
 // seeds happen to produce, and tolerate a broken rule that does no damage. A script sends the requests for one rule.
 
 import (
@@ -15,12 +15,12 @@ import (
 	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
-//go:embed scripts
+//go:embed examrules
 var scriptFiles embed.FS
 
 // scriptParts returns the parts that contain the scripts.
 var scriptParts = sync.OnceValue(func() []*script.Part {
-	files, _ := fs.Sub(scriptFiles, "scripts") // the name is valid
+	files, _ := fs.Sub(scriptFiles, "examrules") // the name is valid
 	lab, err := grader.ReadLab(files)
 	if err != nil {
 		panic(err) // the files are embedded, so the tests would catch this
