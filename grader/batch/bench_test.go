@@ -19,9 +19,9 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/confine"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // writeVariants writes n distinct submissions. Half of them are variants of the correct server, and half contain a
@@ -122,7 +122,7 @@ func TestBenchBatch(t *testing.T) {
 	}
 	_, err = Run(ctx, o)
 	b, _ := json.Marshal(curve)
-	if e := disk.Write(curveFile, b); e != nil {
+	if e := safewrite.Write(curveFile, b); e != nil {
 		t.Fatal(e)
 	}
 

@@ -20,11 +20,11 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/coursefile"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/table"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -450,11 +450,11 @@ func (e *eraser) removePastGrades() error {
 	for _, name := range []string{"grades.json", "grades.previous.json"} {
 		past := s.readPastBook(name)
 		if past == nil {
-			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, name)))
+			err = cmp.Or(err, safewrite.Remove(filepath.Join(s.dir, name)))
 			continue
 		}
 		past.Students = slices.DeleteFunc(past.Students, func(g pastGrade) bool { return e.namesStudent(g.ID) })
-		err = cmp.Or(err, disk.Write(filepath.Join(s.dir, name), indentedJSON(past)))
+		err = cmp.Or(err, safewrite.Write(filepath.Join(s.dir, name), indentedJSON(past)))
 	}
 	return err
 }

@@ -17,9 +17,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -317,7 +317,7 @@ func (s *Store) copyResult(from *Store, key string) (bool, error) {
 		return false, nil
 	}
 	defer s.forget(key)
-	return true, disk.Write(s.path("records", key, ".json"), b)
+	return true, safewrite.Write(s.path("records", key, ".json"), b)
 }
 
 // copyIfMissing copies a stored file from another folder, if only that folder has it.
@@ -330,7 +330,7 @@ func (s *Store) copyIfMissing(from *Store, kind, key, ext string) error {
 	if err != nil || b == nil {
 		return err
 	}
-	return disk.Write(to, b)
+	return safewrite.Write(to, b)
 }
 
 // readRegular reads a file of another results folder. It returns nil if the file is missing, or is not a regular file.

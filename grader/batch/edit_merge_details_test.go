@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 )
 
 // A trace and a cost describe one grading. They are replaced together with its record, and never added to another.

@@ -14,12 +14,12 @@ import (
 	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // feedbackHints is the number of hints that students see, unless the course file sets it.
@@ -32,7 +32,7 @@ const maxNameLength = 200
 // number of hidden tests, but not their names. `kept` is nil if the grading has no stored trace.
 func (s *Store) writeFeedback(g *Grade, kept *storedTrace, v view, b *GradeBook) error {
 	dir := filepath.Join(s.dir, "students", g.ID)
-	if err := disk.Write(filepath.Join(dir, "feedback.txt"), g.feedbackText(v)); err != nil {
+	if err := safewrite.Write(filepath.Join(dir, "feedback.txt"), g.feedbackText(v)); err != nil {
 		return err
 	}
 	b.listFile("students/*/feedback.txt")
@@ -348,7 +348,7 @@ func everyTest(*grader.TestResult) bool { return true }
 // reveals its seed.
 func (s *Store) writeReplayPage(file string, g *Grade, kept *storedTrace, v view) (bool, error) {
 	// Remove the previous page first, because its test may be hidden now.
-	if err := disk.Remove(file); err != nil {
+	if err := safewrite.Remove(file); err != nil {
 		return false, err
 	}
 
@@ -376,7 +376,7 @@ func (s *Store) writeReplayPage(file string, g *Grade, kept *storedTrace, v view
 				if err := report.WriteReplayPage(&b, page); err != nil {
 					return false, err
 				}
-				return true, disk.Write(file, b.Bytes())
+				return true, safewrite.Write(file, b.Bytes())
 			}
 		}
 	}

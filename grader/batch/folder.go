@@ -13,10 +13,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // findStudent is like r.Find, but returns an error for an unknown name.
@@ -310,7 +310,7 @@ func (f *folder) save() error {
 		}
 	}
 
-	return disk.Write(filepath.Join(f.store.dir, "batch.json"), indentedJSON(f.manifest()))
+	return safewrite.Write(filepath.Join(f.store.dir, "batch.json"), indentedJSON(f.manifest()))
 }
 
 // uploadSystems are the systems that can import grades from a file.

@@ -14,13 +14,13 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/grader/internal/course/spreadsheet"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
 	"github.com/raftlab/raftlab/grader/internal/export"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // GradeBook contains the grades of all students in a results folder. Report stores it as grades.json.
@@ -245,10 +245,10 @@ func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, 
 	}
 
 	if !want {
-		return disk.Remove(name)
+		return safewrite.Remove(name)
 	}
 	b.listFile(pattern)
-	return disk.Write(name, data.Bytes())
+	return safewrite.Write(name, data.Bytes())
 }
 
 // Upload is a file with grades for an LMS, together with the changes that uploading it will make.

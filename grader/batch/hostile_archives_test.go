@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 )
 
 // archiveAttacks returns the hostile submissions that are generated in Go instead of read from testdata: malformed

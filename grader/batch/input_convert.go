@@ -11,9 +11,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/table"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
 )
 
 // This file converts between the exported types Student and Class and the types of the ledger, the log in which a

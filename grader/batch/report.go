@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/table"
 	"github.com/raftlab/raftlab/grader/internal/export"
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // Report writes the grade book, the feedback and the given formats into the results folder. It runs no tests. The time
@@ -75,7 +75,7 @@ func (f *folder) saveWithCourse(c *Course) error {
 func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats []export.Format) error {
 	v := b.folder.studentView(now)
 	b.listFile("grades.csv")
-	if err := disk.Write(filepath.Join(s.dir, "grades.csv"), b.csv()); err != nil {
+	if err := safewrite.Write(filepath.Join(s.dir, "grades.csv"), b.csv()); err != nil {
 		return err
 	}
 	if err := s.writeLists(b); err != nil {
@@ -129,7 +129,7 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 	// Changed grades are found by comparing with grades.json, so write that file last. If this command is interrupted,
 	// the next command then still lists the changes.
 	b.listFile("grades.json")
-	return disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
+	return safewrite.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
 }
 
 // writeStudentFiles writes a student's feedback in all formats, and the page for the interview.
@@ -175,7 +175,7 @@ func (s *Store) recordChanges(b *GradeBook, past *pastBook) error {
 	if len(b.Changes) == 0 {
 		past = s.readPastBook("grades.previous.json")
 	} else {
-		err := disk.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json"))
+		err := safewrite.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json"))
 		if err != nil {
 			return err
 		}

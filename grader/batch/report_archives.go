@@ -16,10 +16,10 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // A feedbackAddress tells Canvas or Moodle who receives a feedback file. Moodle needs a name and a participant number.
@@ -122,7 +122,7 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 
 	name := "feedback-" + strings.ToLower(string(system)) + ".zip"
 	if !used || all == nil {
-		return disk.Remove(filepath.Join(s.dir, name))
+		return safewrite.Remove(filepath.Join(s.dir, name))
 	}
 
 	var parcels []feedbackParcel
@@ -139,7 +139,7 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 	b.listFile(name)
 	_, err := b.runStep(b.archiveStep(name, parcels), func() (stepResult, error) {
 		pack := func(out io.Writer) error { return s.packFeedback(out, system, parcels, v.lang) }
-		return stepResult{}, disk.Create(filepath.Join(s.dir, name), pack)
+		return stepResult{}, safewrite.Create(filepath.Join(s.dir, name), pack)
 	})
 	return err
 }

@@ -17,8 +17,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // detectCopies writes similar.txt, similar.json and the code for JPlag, and sets b.copyNotes.
@@ -31,7 +31,7 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 	// With a single student, there is nothing to compare. Return before reading the students' starting code, because
 	// Gradescope grades one student at a time and lacks that folder.
 	if len(b.Students) < 2 {
-		return cmp.Or(disk.Remove(jsonFile), disk.Remove(textFile))
+		return cmp.Or(safewrite.Remove(jsonFile), safewrite.Remove(textFile))
 	}
 
 	given, err := c.givenCode(lab)
@@ -69,8 +69,8 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 		b.listFile(name)
 	}
 	return cmp.Or(
-		disk.Create(textFile, func(w io.Writer) error { return b.writeSimilarText(w, groups, tutorials, undecided) }),
-		disk.Create(jsonFile, func(w io.Writer) error { return writeSimilarJSON(w, groups, tutorials) }))
+		safewrite.Create(textFile, func(w io.Writer) error { return b.writeSimilarText(w, groups, tutorials, undecided) }),
+		safewrite.Create(jsonFile, func(w io.Writer) error { return writeSimilarJSON(w, groups, tutorials) }))
 }
 
 // A tutorialProgram is an attempt that follows the guided steps.

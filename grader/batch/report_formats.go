@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // sheet converts a grade to the input of package export.
@@ -223,7 +223,7 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 		if f == export.JUnit && slices.Contains(formats, f) {
 			b.listFile(name)
 			writeJUnit := func(w io.Writer) error { return export.WriteJUnit(w, title, all) }
-			if err := disk.Create(filepath.Join(s.dir, name), writeJUnit); err != nil {
+			if err := safewrite.Create(filepath.Join(s.dir, name), writeJUnit); err != nil {
 				return err
 			}
 			continue

@@ -15,10 +15,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // A run for an interview must have enough events to ask about, and be short enough to repeat quickly.
@@ -94,7 +94,7 @@ func (s *Store) writeInterview(g *Grade, kept *storedTrace, v view, b *GradeBook
 	name := path.Join("interviews", g.ID+".html")
 	file := filepath.Join(s.dir, filepath.FromSlash(name))
 	if kept == nil || kept.Interview == nil || g.Verdict != verdict.Graded {
-		return disk.Remove(file)
+		return safewrite.Remove(file)
 	}
 
 	interview := kept.Interview
@@ -115,5 +115,5 @@ func (s *Store) writeInterview(g *Grade, kept *storedTrace, v view, b *GradeBook
 
 	g.interviewPage = name
 	b.listFile("interviews/*.html")
-	return disk.Write(file, page.Bytes())
+	return safewrite.Write(file, page.Bytes())
 }

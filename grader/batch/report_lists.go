@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 )
 
 // writeLists writes attempts.csv, inputs.csv and unresolved.txt. The instructor uses these files to find mistakes in

@@ -18,7 +18,7 @@ package batch
 import (
 	"context"
 
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 )
 
 // Attempt grades a job in a new process. The given command must start a program that calls Serve. If the grading fails

@@ -22,8 +22,8 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
@@ -166,7 +166,7 @@ func (s *semesterRun) openCourse(ctx context.Context) (unlock func(), err error)
 // is never removed, because another run may be waiting for it.
 func lockCourse(ctx context.Context, dir string, notify func(i18n.Text)) (unlock func(), err error) {
 	lock := folderLock{dir: semester.Name(dir), file: semester.LockFile, notify: notify}
-	err = disk.WriteOnce(filepath.Join(dir, semester.LockDir, ".gitignore"), []byte("*\n"))
+	err = safewrite.WriteOnce(filepath.Join(dir, semester.LockDir, ".gitignore"), []byte("*\n"))
 	if err == nil {
 		unlock, err = lock.acquire(ctx)
 	}
@@ -191,7 +191,7 @@ func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error
 		return nil, asInputError(errCreateResults(dir, err))
 	}
 	// The results can contain a secret seed, and must not be committed along with the course.
-	if err := disk.WriteOnce(s.output(".gitignore"), []byte("*\n")); err != nil {
+	if err := safewrite.WriteOnce(s.output(".gitignore"), []byte("*\n")); err != nil {
 		return nil, asInputError(errCreateResults(dir, err))
 	}
 	_, unlock, err = s.o.Store.lock(ctx, s.o.Tell)
@@ -209,7 +209,7 @@ func (s *semesterRun) claimResults() error {
 // mark records that a folder has results of this course.
 func (s *semesterRun) mark(dir string, m semester.Marker) error {
 	m.Course = semester.Relative(dir, s.request.Dir)
-	return disk.Write(filepath.Join(dir, semester.MarkerFile), indentedJSON(m))
+	return safewrite.Write(filepath.Join(dir, semester.MarkerFile), indentedJSON(m))
 }
 
 // readCourse reads the settings and the roster, and puts the labs in order.
@@ -270,7 +270,7 @@ func (s *semesterRun) finish() (*semester.Outcome, error) {
 		out.SetAside = append(out.SetAside, s.relative(path))
 	}
 	if out.Preview {
-		return out, disk.Write(s.output(semester.PreviewFile), out.Markdown())
+		return out, safewrite.Write(s.output(semester.PreviewFile), out.Markdown())
 	}
 
 	written, err := s.writeIntoCourse()
@@ -286,8 +286,8 @@ func (s *semesterRun) finish() (*semester.Outcome, error) {
 		marker.Labs = append(marker.Labs, lab.files.Name)
 	}
 	_, err = keptFile{s.output(semester.QuestionsFile), out.QuestionsText()}.write()
-	return out, cmp.Or(err, s.mark(s.o.Store.dir, marker), disk.Write(s.output(semester.GradesFile), out.CSV()),
-		disk.Write(s.output(semester.SummaryFile), out.Markdown()), disk.Remove(s.output(semester.PreviewFile)),
+	return out, cmp.Or(err, s.mark(s.o.Store.dir, marker), safewrite.Write(s.output(semester.GradesFile), out.CSV()),
+		safewrite.Write(s.output(semester.SummaryFile), out.Markdown()), safewrite.Remove(s.output(semester.PreviewFile)),
 		s.removeOutdatedLabs())
 }
 
@@ -377,9 +377,9 @@ func (f keptFile) write() (changed bool, err error) {
 	}
 
 	if f.data == nil {
-		err = disk.Remove(f.path)
+		err = safewrite.Remove(f.path)
 	} else {
-		err = disk.Write(f.path, f.data)
+		err = safewrite.Write(f.path, f.data)
 	}
 	if err != nil {
 		return false, i18n.Errorf("cannot write %s: %v", "无法写入 %s：%v", f.path, err)

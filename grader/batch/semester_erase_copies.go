@@ -14,9 +14,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // unusedCopies lists what an erasure deletes from a course's results folder.
@@ -115,7 +115,7 @@ func (c *unusedCopies) remove(eraseElsewhere func(submissions []string) error) (
 	}
 
 	for _, name := range c.files {
-		err = cmp.Or(err, disk.Remove(name))
+		err = cmp.Or(err, safewrite.Remove(name))
 	}
 	// The run writes the reports again, but only in the formats that it is asked for.
 	for _, dir := range c.labDirs {

@@ -31,8 +31,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -108,14 +108,14 @@ func (l *labRun) restore(name string) error {
 
 	switch kind {
 	case "records":
-		if err := disk.Write(to, data); err != nil {
+		if err := safewrite.Write(to, data); err != nil {
 			return err
 		}
 		if l.store.Record(key) == nil {
 			return l.errDamagedGrading(from, i18n.Errorf("it is not the grading with this key", "它不是这个键对应的评分记录"))
 		}
 	case "labs":
-		if err := disk.Write(to, data); err != nil {
+		if err := safewrite.Write(to, data); err != nil {
 			return err
 		}
 		if _, err := l.store.Lab(key); err != nil {
@@ -123,7 +123,7 @@ func (l *labRun) restore(name string) error {
 		}
 	case "traces":
 		if l.batch.o.Player {
-			return disk.WriteOnce(to, data) // an existing file also has the interview
+			return safewrite.WriteOnce(to, data) // an existing file also has the interview
 		}
 	}
 	return nil
@@ -243,7 +243,7 @@ func (l *labRun) writeGradings() (changed bool, err error) {
 	for _, name := range stored {
 		if _, isWanted := slices.BinarySearch(wanted, name); !isWanted {
 			changed = true
-			err = cmp.Or(err, disk.Remove(filepath.Join(l.path(semester.GradingsDir), name)))
+			err = cmp.Or(err, safewrite.Remove(filepath.Join(l.path(semester.GradingsDir), name)))
 		}
 	}
 	return changed, err

@@ -17,11 +17,11 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // A labRun is the state of one lab during RunSemester.
@@ -526,7 +526,7 @@ func (l *labRun) report(done func(lab string, book *GradeBook, s *Summary)) erro
 func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
 	f, request := book.folder, l.semester.request
 	// The manifest goes first. Without a ledger next to it, a reader would advise restoring a backup.
-	err := cmp.Or(disk.Remove(filepath.Join(l.store.dir, "batch.json")), os.RemoveAll(l.store.ledgerDir()))
+	err := cmp.Or(safewrite.Remove(filepath.Join(l.store.dir, "batch.json")), os.RemoveAll(l.store.ledgerDir()))
 	if err := cmp.Or(err, f.saveWithCourse(l.course)); err != nil {
 		return err
 	}

@@ -24,8 +24,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/internal/course/intake"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // Store is a results folder. Files are written under a temporary name and then renamed, so every file is complete,
@@ -225,7 +225,7 @@ func (s *Store) Put(key string, r *Reply) error {
 	if r.Trace != nil || r.Interview != nil {
 		b, err := json.Marshal(storedTrace{r.TraceTest, r.TraceSeed, r.Trace, r.Variables, r.Interview})
 		if err == nil {
-			err = disk.Write(s.path("traces", key, ".json"), b)
+			err = safewrite.Write(s.path("traces", key, ".json"), b)
 		}
 		if err != nil {
 			return err
@@ -235,7 +235,7 @@ func (s *Store) Put(key string, r *Reply) error {
 	if r.Usage != (confine.ResourceUsage{}) {
 		b, err := json.Marshal(r.Usage)
 		if err == nil {
-			err = disk.Write(s.path("costs", key, ".json"), append(b, '\n'))
+			err = safewrite.Write(s.path("costs", key, ".json"), append(b, '\n'))
 		}
 		if err != nil {
 			return err
@@ -243,7 +243,7 @@ func (s *Store) Put(key string, r *Reply) error {
 	}
 
 	defer s.forget(key)
-	return disk.Write(s.path("records", key, ".json"), r.Record)
+	return safewrite.Write(s.path("records", key, ".json"), r.Record)
 }
 
 // detailFolders are the folders whose files describe the same grading as the record with their key.
@@ -252,7 +252,7 @@ var detailFolders = []string{"traces", "costs"}
 // removeDetails removes the trace and the cost of a grading whose record is about to be replaced.
 func (s *Store) removeDetails(key string) error {
 	for _, kind := range detailFolders {
-		if err := disk.Remove(s.path(kind, key, ".json")); err != nil {
+		if err := safewrite.Remove(s.path(kind, key, ".json")); err != nil {
 			return err
 		}
 	}
@@ -297,7 +297,7 @@ func (s *Store) readTrace(key string) *storedTrace {
 
 // putSubmission stores a submission.
 func (s *Store) putSubmission(hash string, zip []byte) error {
-	return disk.WriteOnce(s.path("submissions", hash, ".zip"), zip)
+	return safewrite.WriteOnce(s.path("submissions", hash, ".zip"), zip)
 }
 
 func (s *Store) hasSubmission(hash string) bool {
@@ -327,7 +327,7 @@ func (s *Store) Submission(hash string) (*intake.Files, error) {
 
 // putLab stores a lab's archive, as returned by packLab.
 func (s *Store) putLab(hash string, packed []byte) error {
-	return disk.WriteOnce(s.path("labs", hash, ".zip"), packed)
+	return safewrite.WriteOnce(s.path("labs", hash, ".zip"), packed)
 }
 
 // Lab returns the stored version of a lab, by its hash. If the folder has no copy of the lab, Lab finds only built-in

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // partPoints are the points of a part after the late penalty.
@@ -62,7 +62,7 @@ func (s *Store) writeReviewStates(all map[string]reviewState) error {
 	if err != nil {
 		return err
 	}
-	return disk.Write(s.reviewStatesFile(), append(data, '\n'))
+	return safewrite.Write(s.reviewStatesFile(), append(data, '\n'))
 }
 
 // A writtenGrade is a grade that the grader wrote into a file for upload to Canvas or Moodle.

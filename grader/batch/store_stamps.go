@@ -20,8 +20,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // stampsFile is in the results of a course's lab. It has the stamps of the last complete Report, by the steps' names.
@@ -63,7 +63,7 @@ func (s *Store) writeStamps(all *stamps) error {
 	if all == nil {
 		return nil
 	}
-	return disk.Write(filepath.Join(s.dir, stampsFile), indentedJSON(all.current))
+	return safewrite.Write(filepath.Join(s.dir, stampsFile), indentedJSON(all.current))
 }
 
 // A hasher hashes values, and the files of a results folder. The hashes stay the same if that folder moves.

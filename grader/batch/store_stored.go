@@ -34,10 +34,10 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // labOfResults reconstructs a lab's list of tests from grading results, for a results folder that lacks the lab
@@ -231,7 +231,7 @@ func (s *Store) dropNotesAboutCopies() error {
 		return nil
 	}
 	delete(book, "notes")
-	return disk.Write(name, indentedJSON(book))
+	return safewrite.Write(name, indentedJSON(book))
 }
 
 // Manifest reads batch.json in the current or an earlier format. The error is fs.ErrNotExist if the file doesn't

@@ -19,8 +19,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // releasedFolders lists results folders from earlier versions of the grader, with their course files. A version is
@@ -339,7 +339,7 @@ func TestStoredQuestionsOfRetiredKindsAreDropped(t *testing.T) {
 	s := &Store{dir: t.TempDir()}
 	key := ledger.Hash(nil)
 	stored := storedTrace{Interview: &Interview{Questions: []grader.Question{{Kind: 3}, {Kind: 0, Record: 2}, {Kind: 5}}}}
-	if err := disk.Write(s.path("traces", key, ".json"), indentedJSON(stored)); err != nil {
+	if err := safewrite.Write(s.path("traces", key, ".json"), indentedJSON(stored)); err != nil {
 		t.Fatal(err)
 	}
 	if got := s.readTrace(key).Interview.Questions; len(got) != 1 || got[0].Record != 2 {

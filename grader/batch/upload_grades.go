@@ -21,11 +21,11 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/table"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // Counts returns how many grades the upload adds and changes, how many it keeps although they differ, and how many are
@@ -167,7 +167,7 @@ func (u *uploader) write() error {
 	dir := u.folder.store.dir
 	for _, file := range u.Uploads {
 		u.listFile(file.File)
-		if err := disk.Write(filepath.Join(dir, file.File), file.CSV); err != nil {
+		if err := safewrite.Write(filepath.Join(dir, file.File), file.CSV); err != nil {
 			return err
 		}
 	}
@@ -175,7 +175,7 @@ func (u *uploader) write() error {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		if isUpload(e.Name()) && !slices.Contains(u.Files, e.Name()) {
-			err = cmp.Or(err, disk.Remove(filepath.Join(dir, e.Name())))
+			err = cmp.Or(err, safewrite.Remove(filepath.Join(dir, e.Name())))
 		}
 	}
 	return err

@@ -18,10 +18,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/export"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -198,7 +198,7 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil || o.Check {
 		return err
 	}
-	return disk.Write(filepath.Join(o.Root, "results", "results.json"), b)
+	return safewrite.Write(filepath.Join(o.Root, "results", "results.json"), b)
 }
 
 // loadCourse reads the course file, if there is one, and adapts it to Gradescope.

@@ -24,7 +24,7 @@ var mayWriteInPlace = map[string]string{
 	"grader/batch/gradescope.writeSkeleton": "writes into a temporary folder",
 }
 
-// A full disk must never cost users their work, so their files are changed only through package disk.
+// A full disk must never cost users their work, so their files are changed only through package safewrite.
 func TestUsersFilesAreWrittenAtomically(t *testing.T) {
 	for folder := range strings.FieldsSeq(userFolders) {
 		if _, err := os.Stat(path.Join(repository, folder)); err != nil {
@@ -43,7 +43,7 @@ func TestUsersFilesAreWrittenAtomically(t *testing.T) {
 			}
 			for n := range ast.Preorder(decl) {
 				if e, ok := n.(*ast.SelectorExpr); ok && slices.Contains(writesInPlace, types.ExprString(e)) {
-					t.Errorf("%s: %s can leave a partial file. Use package disk",
+					t.Errorf("%s: %s can leave a partial file. Use package safewrite",
 						src.lines.Position(e.Pos()), types.ExprString(e))
 				}
 			}

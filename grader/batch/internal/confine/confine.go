@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/goenv"
 	"github.com/raftlab/raftlab/internal/sandbox/meter"

@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 )
 
 // A dead grading process costs points only if there is evidence against the code.

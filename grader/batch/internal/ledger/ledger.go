@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // This file reads, extends and saves the ledger, a log of what the instructor's commands did to a folder of grading
@@ -294,7 +294,7 @@ func (l Log) Save(dir string) error {
 	embedded := make(map[string]bool)
 	for _, e := range l {
 		if e.data != nil {
-			if err := disk.Write(filepath.Join(dir, e.id+".json"), e.data); err != nil {
+			if err := safewrite.Write(filepath.Join(dir, e.id+".json"), e.data); err != nil {
 				return err
 			}
 			e.data = nil
@@ -306,7 +306,7 @@ func (l Log) Save(dir string) error {
 
 	// Remove files only after all writes, so that an interruption loses no entry.
 	for id := range embedded {
-		if err := disk.Remove(filepath.Join(dir, id+".json")); err != nil {
+		if err := safewrite.Remove(filepath.Join(dir, id+".json")); err != nil {
 			return err
 		}
 	}
@@ -314,7 +314,7 @@ func (l Log) Save(dir string) error {
 	if len(l) == 0 {
 		return nil
 	}
-	return disk.Write(filepath.Join(dir, latestFile), []byte(strings.Join(l.headIDs(), "\n")+"\n"))
+	return safewrite.Write(filepath.Join(dir, latestFile), []byte(strings.Join(l.headIDs(), "\n")+"\n"))
 }
 
 // Courses returns the course files (the instructor's grading settings) that are in use. There can be several after

@@ -20,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/gradescope"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/internal/courselabs"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -93,7 +93,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		return err
 	}
 	// Only the owner may read the zip, because it can contain the secret seed for the tests.
-	if err := (disk.Writer{}).WriteFile(out, b.Bytes(), 0o600); err != nil {
+	if err := (safewrite.Writer{}).WriteFile(out, b.Bytes(), 0o600); err != nil {
 		return err
 	}
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 )
 
 // A batch shows its progress and the remaining time. It redraws one line on a terminal, and prints a line for each

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // NoteSlowBuild tells the user how to get a faster command, if this one comes from a plain "go install".
@@ -30,7 +30,7 @@ func (c *Session) noteSlowBuild(info *debug.BuildInfo, dir string) {
 	if noted, err := os.ReadFile(file); err == nil && string(noted) == info.Main.Version {
 		return
 	}
-	if disk.Write(file, []byte(info.Main.Version)) != nil {
+	if safewrite.Write(file, []byte(info.Main.Version)) != nil {
 		return
 	}
 	c.Note("This build of grade is slow after each edit. For a faster one with the same\n"+

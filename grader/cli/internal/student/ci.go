@@ -16,8 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -75,7 +75,7 @@ func (c *Commands) initCI(dir, service string) error {
 	}
 
 	name := filepath.Join(root, filepath.FromSlash(ciPaths[service]))
-	err = c.disk.Apply(disk.Add(name, b.Bytes()))
+	err = c.disk.Apply(safewrite.Add(name, b.Bytes()))
 	if errors.Is(err, fs.ErrExist) {
 		return i18n.Errorf("%s already exists. Remove it first", "%s 已经存在，请先删除它", name)
 	}

@@ -24,8 +24,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // A clinicCase is one entry in the list of cases that "grade clinic --json" prints.
@@ -153,13 +153,13 @@ func (c *Commands) startCase(
 	}
 	// JSON output is not interactive, so skip the questions.
 	if c.JSON {
-		return c.disk.Apply(disk.Add(file, []byte(code)))
+		return c.disk.Apply(safewrite.Add(file, []byte(code)))
 	}
 
 	if err := c.studyCase(k, study, bufio.NewScanner(os.Stdin)); err != nil {
 		return session.NoVerdict(err)
 	}
-	if err := c.disk.Apply(disk.Add(file, []byte(code))); err != nil {
+	if err := c.disk.Apply(safewrite.Add(file, []byte(code))); err != nil {
 		return err
 	}
 	c.printParagraph(c.Tr("The function is in %s, above the names that you can use. Repair it, then test it:",

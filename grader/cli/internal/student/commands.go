@@ -20,12 +20,12 @@ package student
 
 import (
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // Commands builds and runs the commands for students and lab authors.
 type Commands struct {
 	*session.Session
 	archive *unpackedArchive // nil unless the command line names an archive instead of a folder
-	disk    disk.Writer      // makes every change to the user's files, each completely or not at all
+	disk    safewrite.Writer // makes every change to the user's files, each completely or not at all
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/internal/textfile"
 	"github.com/raftlab/raftlab/labs"
@@ -31,8 +31,8 @@ import (
 const exerciseFile = "raft-step.txt"
 
 // setExercise returns the edit that makes n the current exercise in dir.
-func setExercise(dir string, n int) disk.Edit {
-	return disk.Put(filepath.Join(dir, exerciseFile), fmt.Appendln(nil, n))
+func setExercise(dir string, n int) safewrite.Edit {
+	return safewrite.Put(filepath.Join(dir, exerciseFile), fmt.Appendln(nil, n))
 }
 
 // readExerciseNumber returns the number of the current exercise in dir, or 0 if dir is not an exercise folder.

@@ -19,8 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -188,7 +188,7 @@ func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult,
 // --save. If dir is set, the script goes into that folder, along with NAME.zip, which includes the compiled server.
 func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexample) (string, error) {
 	file := filepath.Join(dir, name+".star")
-	edits := []disk.Edit{disk.Put(file, []byte(p.Script))}
+	edits := []safewrite.Edit{safewrite.Put(file, []byte(p.Script))}
 	if dir != "" {
 		zip, err := putReproducer(filepath.Join(dir, name+".zip"), p.Reproducer)
 		if err != nil {
@@ -203,12 +203,12 @@ func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexampl
 }
 
 // putReproducer returns the edit that saves a failure in a file.
-func putReproducer(file string, d *grader.Reproducer) (disk.Edit, error) {
+func putReproducer(file string, d *grader.Reproducer) (safewrite.Edit, error) {
 	var b bytes.Buffer
 	if _, err := d.WriteTo(&b); err != nil {
-		return disk.Edit{}, errCannotWrite(file, err)
+		return safewrite.Edit{}, errCannotWrite(file, err)
 	}
-	return disk.Put(file, b.Bytes()), nil
+	return safewrite.Put(file, b.Bytes()), nil
 }
 
 // printScript prints a summary line, followed by the scenario script src without comments and blank lines.
@@ -225,7 +225,7 @@ func (c *Commands) printScript(out io.Writer, what, file, src string) {
 // saveFailures saves the first failing run of each test to a folder.
 func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *gradeFlags) error {
 	var files []string
-	var edits []disk.Edit
+	var edits []safewrite.Edit
 	for _, p := range res.Parts {
 		for i := range p.Tests {
 			t := &p.Tests[i]

@@ -12,9 +12,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -156,7 +156,7 @@ func (c *Commands) init(dir string) error {
 
 // addFiles creates all the files in dir, or none. It overwrites nothing.
 func (c *Commands) addFiles(dir string, files fs.FS) error {
-	edits, err := disk.AddFS(dir, files)
+	edits, err := safewrite.AddFS(dir, files)
 	if err != nil {
 		return err
 	}

@@ -15,8 +15,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -99,10 +99,10 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 		return err
 	}
 
-	var edits []disk.Edit
+	var edits []safewrite.Edit
 	for _, name := range slices.Sorted(maps.Keys(added)) {
 		file := filepath.Join(dir, filepath.FromSlash(name))
-		edits = append(edits, disk.Update(file, []byte(existing[name]), []byte(added[name])))
+		edits = append(edits, safewrite.Update(file, []byte(existing[name]), []byte(added[name])))
 	}
 	if err := c.disk.Apply(edits...); err != nil {
 		return errNoSkeleton(err)

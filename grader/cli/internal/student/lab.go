@@ -17,8 +17,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -228,7 +228,7 @@ lab(
 `, from, filepath.Base(abs), from, parts.String(), checks, points.String())
 
 	file := filepath.Join(dir, "lab.star")
-	if err := c.disk.Apply(disk.Add(file, []byte(text))); err != nil {
+	if err := c.disk.Apply(safewrite.Add(file, []byte(text))); err != nil {
 		return errNoSkeleton(err)
 	}
 

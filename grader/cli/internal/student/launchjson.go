@@ -15,8 +15,8 @@ import (
 
 	"github.com/tailscale/hujson"
 
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // launchName is the name of our entry in VS Code's launch.json.
@@ -46,7 +46,7 @@ func (c *Commands) writeLaunch(dir string, port int) (folder string, err error) 
 	if bytes.Equal(old, updated) {
 		return folder, nil
 	}
-	return folder, c.disk.Apply(disk.Update(file, old, updated))
+	return folder, c.disk.Apply(safewrite.Update(file, old, updated))
 }
 
 // withLaunchEntry returns the text of launch.json with our entry added or updated. It changes only the necessary bytes

@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // finishedFolder returns the command's state for a folder in which all exercises are solved.
@@ -18,7 +18,7 @@ func finishedFolder(t *testing.T) (*Commands, *grading) {
 	dir := t.TempDir()
 	last := len(steps.All())
 	edits := append(steps.Folder(last, "en").AddTo(dir), setExercise(dir, last))
-	if err := (disk.Writer{}).Apply(edits...); err != nil {
+	if err := (safewrite.Writer{}).Apply(edits...); err != nil {
 		t.Fatal(err)
 	}
 

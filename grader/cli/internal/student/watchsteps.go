@@ -17,8 +17,8 @@ import (
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // A stepsWatch is the state that the subjects of an exercise folder share. Its methods are called with
@@ -71,7 +71,7 @@ func (w *stepsWatch) moveTo(n int) error {
 }
 
 // openExercise opens exercise n, and adds its code to the folder. The other edits are part of the same change.
-func (w *stepsWatch) openExercise(n int, other ...disk.Edit) error {
+func (w *stepsWatch) openExercise(n int, other ...safewrite.Edit) error {
 	edits, err := steps.Grow(w.g.source.Dir, n, w.c.Lang)
 	if err != nil {
 		return err

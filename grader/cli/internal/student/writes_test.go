@@ -23,16 +23,16 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // A change does something to the current folder, and writes through w.
-type change func(t *testing.T, w disk.Writer) error
+type change func(t *testing.T, w safewrite.Writer) error
 
 // command returns the change that a command line makes. A failed test doesn't count as an error.
 func command(line string) change {
-	return func(t *testing.T, w disk.Writer) error {
+	return func(t *testing.T, w safewrite.Writer) error {
 		args := append(strings.Fields(line), "--lang", "en")
 		c := &Commands{Session: session.New(args, io.Discard, io.Discard), disk: w}
 		defer c.Close()
@@ -53,7 +53,7 @@ func command(line string) change {
 
 // inWatch returns the change that starts grade watch, and then calls act.
 func inWatch(act func(*stepsWatch) error) change {
-	return func(t *testing.T, w disk.Writer) error {
+	return func(t *testing.T, w safewrite.Writer) error {
 		c := &Commands{Session: &session.Session{Lang: "en", Stdout: io.Discard, Stderr: io.Discard}, disk: w}
 		g := &grading{}
 		if err := c.readArgs(g, nil); err != nil {
@@ -118,11 +118,11 @@ func TestAFailedWriteChangesNothing(t *testing.T) {
 		w.openFinale()
 		return w.subject.navigate('1')
 	}
-	attaches := func(_ *testing.T, w disk.Writer) error {
+	attaches := func(_ *testing.T, w safewrite.Writer) error {
 		_, err := (&Commands{disk: w}).writeLaunch(".", 4711)
 		return err
 	}
-	savesFinding := func(_ *testing.T, w disk.Writer) error {
+	savesFinding := func(_ *testing.T, w safewrite.Writer) error {
 		found := &grader.Counterexample{Script: "# a scenario", Reproducer: &grader.Reproducer{}}
 		_, err := (&Commands{disk: w}).writeCounterexample("saved", "hunt", found)
 		return err
@@ -155,7 +155,7 @@ func TestAFailedWriteChangesNothing(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			enterFolder(t, tc.folder)
-			if err := tc.change(t, disk.Writer{}); err != nil {
+			if err := tc.change(t, safewrite.Writer{}); err != nil {
 				t.Fatal(err)
 			}
 			want := readFolder(t)
@@ -211,7 +211,7 @@ func failEachWrite(t *testing.T, try change) {
 	before := readFolder(t)
 	for n := 1; ; n++ {
 		operations := 0
-		err := try(t, disk.Writer{Fault: func() error {
+		err := try(t, safewrite.Writer{Fault: func() error {
 			if operations++; operations == n {
 				return errFault
 			}
@@ -240,7 +240,7 @@ func failEachWrite(t *testing.T, try change) {
 // enterFolder makes the current folder a new one with the given files.
 func enterFolder(t *testing.T, files steps.Files) {
 	t.Chdir(t.TempDir())
-	if err := (disk.Writer{}).Apply(files.AddTo(".")...); err != nil {
+	if err := (safewrite.Writer{}).Apply(files.AddTo(".")...); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/sandbox/datafile"
 )
 

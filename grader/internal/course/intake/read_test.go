@@ -5,8 +5,8 @@ import (
 	"io/fs"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
-	"github.com/raftlab/raftlab/grader/internal/course/verdict"
 )
 
 // deniedFS is a file system in which every Open fails with a permission error.

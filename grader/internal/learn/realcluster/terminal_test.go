@@ -21,7 +21,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -79,7 +79,7 @@ func edited(t *testing.T, files steps.Files, name, old, new string) steps.Files 
 
 func write(t *testing.T, files steps.Files) string {
 	dir := t.TempDir()
-	must(t, disk.Writer{}.Apply(files.AddTo(dir)...))
+	must(t, safewrite.Writer{}.Apply(files.AddTo(dir)...))
 	return dir
 }
 

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -183,7 +183,7 @@ func readMatching(dir, pattern string) (Files, error) {
 
 // Grow returns the edits that add the code for the first n exercises to the folder dir. They keep everything that the
 // learner wrote.
-func Grow(dir string, n int, lang string) ([]disk.Edit, error) {
+func Grow(dir string, n int, lang string) ([]safewrite.Edit, error) {
 	old, err := Read(dir)
 	if err != nil {
 		return nil, err
@@ -191,10 +191,10 @@ func Grow(dir string, n int, lang string) ([]disk.Edit, error) {
 	files := maps.Clone(old)
 	files.grow(n, lang)
 
-	var edits []disk.Edit
+	var edits []safewrite.Edit
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if name != laterFile && files[name] != old[name] {
-			edits = append(edits, disk.Update(filepath.Join(dir, name), []byte(old[name]), []byte(files[name])))
+			edits = append(edits, safewrite.Update(filepath.Join(dir, name), []byte(old[name]), []byte(files[name])))
 		}
 	}
 
@@ -204,9 +204,9 @@ func Grow(dir string, n int, lang string) ([]disk.Edit, error) {
 	case old[laterFile]:
 		return edits, nil
 	case "":
-		return append(edits, disk.Delete(later)), nil
+		return append(edits, safewrite.Delete(later)), nil
 	default:
-		return append(edits, disk.Put(later, []byte(files[laterFile]))), nil
+		return append(edits, safewrite.Put(later, []byte(files[laterFile]))), nil
 	}
 }
 
@@ -246,9 +246,9 @@ func (files Files) fill(s Exercise, code string) {
 }
 
 // AddTo returns the edits that create the files in a folder. They overwrite nothing.
-func (files Files) AddTo(dir string) (edits []disk.Edit) {
+func (files Files) AddTo(dir string) (edits []safewrite.Edit) {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		edits = append(edits, disk.Add(filepath.Join(dir, name), []byte(files[name])))
+		edits = append(edits, safewrite.Add(filepath.Join(dir, name), []byte(files[name])))
 	}
 	return edits
 }

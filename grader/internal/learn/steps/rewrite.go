@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/disk"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // A Rewrite is the task of an exam: to write whole methods again, in a copy of package raft. Only runs of whole
@@ -119,7 +119,7 @@ func (r *Rewrite) emptied(old Files, lang string) Files {
 func (r *Rewrite) Read(dir string) (Files, error) { return readMatching(dir, r.Folder+"/*.go") }
 
 // Begin creates the copy in the learner's folder dir, unless it exists.
-func (r *Rewrite) Begin(w disk.Writer, dir, lang string) error {
+func (r *Rewrite) Begin(w safewrite.Writer, dir, lang string) error {
 	if existing, err := r.Read(dir); err != nil || len(existing) > 0 {
 		return err
 	}
@@ -199,7 +199,7 @@ func (files Files) writtenCode(s Exercise) string {
 
 // TakeOver replaces the code of the differing exercises in the copy with their current code. The rest of the copy
 // stays as it is.
-func (r *Rewrite) TakeOver(w disk.Writer, dir string) error {
+func (r *Rewrite) TakeOver(w safewrite.Writer, dir string) error {
 	own, copied, err := r.readBoth(dir)
 	if err != nil {
 		return err
@@ -214,11 +214,11 @@ func (r *Rewrite) TakeOver(w disk.Writer, dir string) error {
 		copied[s.File] = addImports(dropUnusedImports(old, copied[s.File]), snippet, own[s.File])
 	}
 
-	var edits []disk.Edit
+	var edits []safewrite.Edit
 	for _, name := range slices.Sorted(maps.Keys(copied)) {
 		if copied[name] != before[name] {
 			file := filepath.Join(dir, r.Folder, path.Base(name))
-			edits = append(edits, disk.Update(file, []byte(before[name]), []byte(copied[name])))
+			edits = append(edits, safewrite.Update(file, []byte(before[name]), []byte(copied[name])))
 		}
 	}
 	if err := w.Apply(edits...); err != nil {

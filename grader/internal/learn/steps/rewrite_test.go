@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // exams returns the exercises that an exam follows.
@@ -26,7 +26,7 @@ func TestExamWorksOnACopy(t *testing.T) {
 		}
 		dir := write(t, own)
 		before := must(Read(dir))
-		if err := r.Begin(disk.Writer{}, dir, "zh"); err != nil {
+		if err := r.Begin(safewrite.Writer{}, dir, "zh"); err != nil {
 			t.Fatal(err)
 		}
 
@@ -55,7 +55,7 @@ func TestExamWorksOnACopy(t *testing.T) {
 		if err := os.WriteFile(file, []byte("mine"), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		if err := r.Begin(disk.Writer{}, dir, "en"); err != nil || string(must(os.ReadFile(file))) != "mine" {
+		if err := r.Begin(safewrite.Writer{}, dir, "en"); err != nil || string(must(os.ReadFile(file))) != "mine" {
 			t.Errorf("%s was overwritten, or: %v", r.Folder, err)
 		}
 	}
@@ -71,7 +71,7 @@ func TestCopyTakesOverACorrectedStep(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := r.Begin(disk.Writer{}, dir, "en"); err != nil {
+	if err := r.Begin(safewrite.Writer{}, dir, "en"); err != nil {
 		t.Fatal(err)
 	}
 	if r.IsBegun(dir) {
@@ -97,7 +97,7 @@ func TestCopyTakesOverACorrectedStep(t *testing.T) {
 	if got := r.Differing(dir); len(got) != 1 || got[0].Number != count.Number {
 		t.Fatalf("%d steps differ, want only step %d", len(got), count.Number)
 	}
-	if err := r.TakeOver(disk.Writer{}, dir); err != nil || r.Differing(dir) != nil {
+	if err := r.TakeOver(safewrite.Writer{}, dir); err != nil || r.Differing(dir) != nil {
 		t.Fatalf("a step still differs, or: %v", err)
 	}
 	for _, want := range []string{"mine()", "log.Print()", `import "log"`} {

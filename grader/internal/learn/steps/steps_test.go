@@ -23,7 +23,7 @@ import (
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
 
-	"github.com/raftlab/raftlab/internal/disk"
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 var (
@@ -33,7 +33,7 @@ var (
 
 func write(t *testing.T, files Files) string {
 	dir := t.TempDir()
-	if err := (disk.Writer{}).Apply(files.AddTo(dir)...); err != nil {
+	if err := (safewrite.Writer{}).Apply(files.AddTo(dir)...); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -238,7 +238,7 @@ func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 	dir := write(t, start)
 	for _, n := range []int{1, 2, 2, 9, 3, 25, 26, 1} {
 		old := must(Read(dir))
-		if err := (disk.Writer{}).Apply(must(Grow(dir, n, "en"))...); err != nil {
+		if err := (safewrite.Writer{}).Apply(must(Grow(dir, n, "en"))...); err != nil {
 			t.Fatal(err)
 		}
 		files := must(Read(dir))

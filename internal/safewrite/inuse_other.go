@@ -1,6 +1,6 @@
 //go:build !windows
 
-package disk
+package safewrite
 
 // isInUse reports false, because only Windows refuses to rename an open file.
 func isInUse(error) bool { return false }

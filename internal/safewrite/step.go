@@ -1,4 +1,4 @@
-package disk
+package safewrite
 
 // This file carries out one edit of Writer.Apply.
 

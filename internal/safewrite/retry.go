@@ -1,4 +1,4 @@
-package disk
+package safewrite
 
 // On Windows, a file can't be renamed, replaced or removed while another program has it open. Virus scanners, search
 // indexers and editors open each new file for a moment, so this file tries those operations again.

@@ -1,5 +1,4 @@
-// Package verdict defines the possible outcomes of grading a submission, for package batch and the packages that it
-// imports.
+// Package verdict defines the possible outcomes of grading a submission, from a rejected archive to a finished grading.
 package verdict
 
 import "github.com/raftlab/raftlab/internal/i18n"

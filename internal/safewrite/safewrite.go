@@ -1,5 +1,5 @@
-// Package disk changes files completely or not at all, so that a full disk or a killed process never leaves a partial
-// file.
+// Package safewrite changes files completely or not at all, so that a full disk or a killed process never leaves a
+// partial file.
 //
 // [Writer.Apply] makes a list of edits in two stages. First it writes all new contents to hidden temporary files, which
 // is the stage that takes time and needs space. Then it renames them. If a rename fails, it undoes the earlier ones.
@@ -9,7 +9,7 @@
 // still points to its file, and a new file respects the umask. Errors name the caller's file, never a temporary one.
 //
 // [Write], [Create] and [Copy] are shorthands for a single edit.
-package disk
+package safewrite
 
 import (
 	"bytes"
