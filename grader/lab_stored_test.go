@@ -4,7 +4,6 @@ import (
 	"archive/zip"
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -119,14 +118,19 @@ func TestMaintainedLabIgnoresCopiesOfReleases(t *testing.T) {
 	}
 }
 
+// Otherwise a later release would supply those files, and could change the stored tests.
 func TestPinnedLabIsStoredWithTheFilesThatItLacks(t *testing.T) {
-	lab := mustReadLab(t, labFolder(`extends = "kvsrv"`, "load('kvsrv/work.star', 'check_get')",
-		"extends/kvsrv/lab.star", `lab("kvsrv", ["basic.star"], release = "0.12", packages = ["kvsrv"], model = "kv")`))
+	const pinned = `lab("kvsrv", ["basic.star"], release = "0.12", packages = ["kvsrv"], model = "kv")`
+	kept := keptFolder(t, mustReadLab(t, labFolder(`extends = "kvsrv"`, "load('kvsrv/work.star', 'check_get')",
+		"extends/kvsrv/lab.star", pinned)))
 
-	got := slices.Sorted(maps.Keys(keptFolder(t, lab)))
-	want := []string{"extends/kvsrv/lab.star", "extends/kvsrv/work.star", "lab.star", "mine.star"}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("stored files (-want +got):\n%s", diff)
+	for _, name := range []string{"work.star", "course.json", "hints.json"} {
+		if kept["extends/kvsrv/"+name] == nil {
+			t.Errorf("the stored copy of kvsrv lacks %s", name)
+		}
+	}
+	if got := string(kept["extends/kvsrv/lab.star"].Data); got != pinned {
+		t.Errorf("the stored copy has the lab.star %q, want the pinned one", got)
 	}
 }
 
