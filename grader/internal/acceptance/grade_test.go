@@ -80,7 +80,7 @@ func TestEveryClockElects(t *testing.T) {
 }
 
 // hashedTests selects the lab's tests that TestSameHashAnywhere runs.
-const hashedTests = "election/(restarts|bad_network)|persistence/crash_points|compaction/late_snapshots"
+const hashedTests = "election/(two_of_three|bad_network)|persistence/crash_points|compaction/late_snapshots"
 
 // hashedServers maps each value of the flag -hash to the folder of a server. An empty string means raftlab's reference
 // Raft.

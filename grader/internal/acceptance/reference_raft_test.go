@@ -31,7 +31,7 @@ func TestCorrectServicePassesOnTheCore(t *testing.T) {
 	for lab, files := range map[string]fs.FS{"kv": own, "lock": own, "kvraft": checkout("kvraft2025")(t)} {
 		r := grade(t, setup{
 			Dir: ".", Files: files, Lab: labNamed(t, lab).Files(), OnReference: true, Seeds: 1,
-			Match: regexp.MustCompile("^(snapshots/(restarts|install)|lock/many|rsm/basic)$"),
+			Match: regexp.MustCompile("^(snapshots/(sweep|install)|lock/many|rsm/basic)$"),
 		})
 		checkAllPass(t, r)
 		if r.Raft != grader.ReferenceRaft || (lab != "kvraft" && len(r.SkippedFiles) > 0) {

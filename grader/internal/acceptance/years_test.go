@@ -330,7 +330,7 @@ func TestConstantSeedIsNoLockstep(t *testing.T) {
 		"rand.Seed(1)\n\trf.resetElectionTimer()\n\n\tgo rf.ticker()")
 	_, seeds := seedsOf(10)
 	checkAllPass(t, grade(t, setup{
-		Dir: y.writeSolution(t), Match: regexp.MustCompile("election/(restarts|many|bad_network|split_votes)$"),
+		Dir: y.writeSolution(t), Match: regexp.MustCompile("election/(two_of_three|many|bad_network|split_votes)$"),
 		Seeds: seeds,
 	}))
 }
