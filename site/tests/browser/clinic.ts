@@ -9,7 +9,8 @@ import { openEmpty, type Site } from './browser.ts';
 const readJson = (path: string): unknown =>
   JSON.parse(readFileSync(new URL(`../../../${path}.json`, import.meta.url), 'utf8'));
 export const readCase = (name: string) => readJson(`labs/clinic/cases/${name}`) as Case;
-export const readStudy = (name: string) => readJson(`grader/internal/learn/casestudy/studies/${name}`) as Study;
+export const readStudy = (name: string) =>
+  readJson(`grader/internal/learn/casestudy/studies/${name}`) as Study;
 
 /**
  * Opens a case and answers its questions: which property is violated, and which event is the first forbidden one.
