@@ -78,12 +78,14 @@ func TestTheFailureToFixFirst(t *testing.T) {
 func TestTheReportReplacesTheEarlyCause(t *testing.T) {
 	res := withTests(1, 2)
 	var out strings.Builder
-	run := report.New(&out, report.Options{Code: sampleCode}).Start(&out, true)
+	r := report.New(&out, report.Options{Code: sampleCode})
+	run := r.Start(&out, true)
 	run.FirstCause(&res.Parts[0].Tests[1])
 	early := out.String()
 	checkReport(t, early, `part0/test1 fails`, `It commits`, `raft/a.go:2\n +2 │ rf.commit`)
 
-	run.Result(res)
+	run.Stop()
+	r.Result(res)
 	erase := fmt.Sprintf("\x1b[%dA\r\x1b[J", strings.Count(early, "\n"))
 	usual := string(render(report.Options{}, res))
 	if got := out.String(); !strings.HasPrefix(got, early+erase) || !strings.HasSuffix(got, usual) {

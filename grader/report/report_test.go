@@ -103,8 +103,9 @@ var sampleCode = fstest.MapFS{"raft/apply.go": {Data: []byte("package raft\n\n\t
 func render(o report.Options, res *grader.Result) []byte {
 	var out, status bytes.Buffer
 	o.Code = sampleCode
-	run := report.New(&out, o).Start(&status, false)
-	run.Result(res)
+	r := report.New(&out, o)
+	r.Start(&status, false).Stop()
+	r.Result(res)
 	return append(out.Bytes(), status.Bytes()...)
 }
 

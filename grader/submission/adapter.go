@@ -405,17 +405,14 @@ var packageInSignature = regexp.MustCompile(`\b([a-z]\w*)\.[A-Z]`)
 // bestFit is the highest result of Fit.
 const bestFit = 3
 
-// fit rates how well the package in the folder dir matches the lab. Callers use the rating to choose between labs that
-// require packages of the same name. The result is:
+// Fit rates how well the package in the folder dir of files matches the lab. If files is nil, the folder is on disk.
+// Callers use the rating to choose between labs that require packages of the same name. The result is:
 //
 //   - 0 if the package is raft, or is not in l.Packages;
 //   - 1 if the package is in l.Packages, but is not the first;
 //   - 2 if the package is l.Packages[0];
 //   - bestFit if, in addition, it imports every package that appears in the signatures of its required functions.
-func (l Lab) fit(dir string) int { return l.FitIn(nil, dir) }
-
-// FitIn is like Fit for a folder in files. If files is nil, the folder is on disk.
-func (l Lab) FitIn(files fs.FS, dir string) int {
+func (l Lab) Fit(files fs.FS, dir string) int {
 	fit := 0
 	l.inspectFolder(files, dir, func(f *folder) bool {
 		d := f.list(f.base)
@@ -444,11 +441,8 @@ func (l Lab) FitIn(files fs.FS, dir string) int {
 // an import of at least one package that appears in the required signatures.
 //
 // Begun is meant for folders with raftlab's own starter code, and not for MIT's repositories. So it always expects the
-// signatures of the newest course year.
-func (l Lab) Begun(dir string) bool { return l.BegunIn(nil, dir) }
-
-// BegunIn is like Begun for a folder in files. If files is nil, the folder is on disk.
-func (l Lab) BegunIn(files fs.FS, dir string) bool {
+// signatures of the newest course year. If files is nil, dir is on disk.
+func (l Lab) Begun(files fs.FS, dir string) bool {
 	return l.inspectFolder(files, dir, func(f *folder) bool {
 		name := l.Packages[0]
 		d := f.list(path.Join(f.base, name))

@@ -150,7 +150,7 @@ func TestLabsAreDetectedFromTheSkeleton(t *testing.T) {
 
 		var begun []string
 		for _, name := range labs.Names {
-			if l := labNamed(t, name); labs.FirstFile(l.Files()) != "" && l.Submission().Begun(dir) {
+			if l := labNamed(t, name); labs.FirstFile(l.Files()) != "" && l.Submission().Begun(nil, dir) {
 				begun = append(begun, name)
 			}
 		}

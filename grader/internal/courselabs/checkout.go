@@ -50,7 +50,7 @@ func withLabs(builtins []Builtin, src submission.Source, find Finder) *Checkout 
 func (co *Checkout) inspect(dir string) {
 	co.Enclosing = co.ServiceIn(dir)
 	for _, l := range co.Labs {
-		if l.hasSkeleton && l.Code.BegunIn(co.source.Files, dir) {
+		if l.hasSkeleton && l.Code.Begun(co.source.Files, dir) {
 			co.skeletonLabs = append(co.skeletonLabs, l)
 		}
 	}
@@ -109,7 +109,7 @@ func (co *Checkout) ServiceIn(dir string) *CheckoutLab {
 	var best *CheckoutLab
 	bestFit := 0
 	for _, l := range co.Labs {
-		if fit := l.Code.FitIn(co.source.Files, dir); fit > bestFit {
+		if fit := l.Code.Fit(co.source.Files, dir); fit > bestFit {
 			best, bestFit = l, fit
 		}
 	}
