@@ -72,7 +72,7 @@ func openReleased(name string) fs.FS {
 }
 
 // ReleasedLab finds a built-in lab by its Hash, for a results folder that has no copy of its lab. It returns nil if
-// no such release had that lab.
+// neither 0.1 nor 0.2 had that lab.
 func ReleasedLab(hash string) *Lab {
 	for _, archive := range []string{labsOfFirstRelease, labsOfSecondRelease} {
 		all := openReleased(archive)

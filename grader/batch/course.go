@@ -91,8 +91,8 @@ type Course struct {
 	// these warnings. They are about lowered grades, and about assumptions that were made for unclear input.
 	Confirm []string `toml:"-"`
 
-	// NameNotes explains each name that stands for another part or test than the instructor may expect.
-	// [Course.Validate] sets it.
+	// NameNotes has a note for each name in the settings that may select an unexpected part or test, such as the name of
+	// a replaced test. [Course.Validate] sets it.
 	NameNotes []i18n.Text `toml:"-"`
 
 	rawSettings coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting

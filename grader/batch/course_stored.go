@@ -12,9 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/coursefile"
 )
 
-// translateStoredCourse returns the text of a stored course file with today's names. Release 0.1 called the setting
-// "edition" "profile", and its values of "raft" were "own" and "core". The names of tests need no translation, because
-// the results folder also stores the lab that has them.
+// translateStoredCourse returns the text of a stored course file with today's names. In release 0.1, "edition" was
+// named "profile", and the values of "raft" were "own" and "core". The names of tests need no translation, because the
+// results folder also stores the lab that has them.
 func translateStoredCourse(text string) []byte {
 	settings, err := coursefile.Decode(text)
 	if err != nil {

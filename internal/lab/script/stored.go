@@ -293,8 +293,8 @@ func (ld *loader) globalNames(file string) (names []string) {
 	return names
 }
 
-// predeclaredIn is like predeclared, but in a copy, functions such as test(...) declare nothing. They execute the file
-// that it is a copy of instead, unless that has already happened.
+// predeclaredIn returns the built-in names for executing a file. In a copy such as "kv/work@0.11.star", a function such
+// as test(...) declares nothing. Instead, it executes the original "kv/work.star", if that hasn't been loaded yet.
 //
 // A lab may list "kv/faults.star" among its parts, and also load a function from it. It then gets each test only once.
 // A lab may also rely on a load statement for declarations, such as the targeted faults in "raft/strike.star".
@@ -319,8 +319,9 @@ func (ld *loader) predeclaredIn(file string) starlark.StringDict {
 
 // The points of replaced tests
 
-// AddsReplacedPoints names an empty file in a stored lab that keeps the rule of the releases up to 0.9. Under that
-// rule, a removed test's name drops nothing, and its points are added to the successor's own points.
+// AddsReplacedPoints names an empty file that marks a stored lab of the releases up to 0.9. Suppose that the test "new"
+// replaces the removed test "old". In such a lab, drop = ["old"] has no effect, and points = {"old": 5} adds 5 to the
+// points of "new".
 const AddsReplacedPoints = "legacy-replaces"
 
 func (ld *loader) addsReplacedPoints() bool { return ld.stored != nil && ld.stored.addsReplacedPoints }

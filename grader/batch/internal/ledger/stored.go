@@ -28,8 +28,8 @@ type Rules struct {
 
 	// KeepsBooks means that a grade book in the entry never replaces an earlier grade book as its correction.
 	KeepsBooks bool
-	// KeepsUnlisted means that a student who is deleted from a roster file stays in their group, and keeps their
-	// extension for an earlier part of the lab.
+	// KeepsUnlisted means that deleting a student's row from a roster file undoes nothing. The student stays in their
+	// group, and keeps an extension that the row granted for an earlier part of the lab.
 	KeepsUnlisted bool
 	// SingleExtension means that a table gives each student one extension, which cancels those from other tables.
 	SingleExtension bool

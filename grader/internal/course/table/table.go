@@ -45,7 +45,8 @@ type Table struct {
 	Rows   []Row
 	// Notes tells the user which parts of the file were ignored, or needed an assumption. None needs an answer.
 	Notes []i18n.Text
-	// Doubts lists the ignored parts of the file that may be meant to change grades.
+	// Doubts lists the parts of the file that were ignored, although the instructor may expect them to change grades.
+	// An example is a second sheet named "Extensions".
 	Doubts []Doubt
 
 	columns map[string]int // indexes in Header, by Column.Key
