@@ -199,7 +199,7 @@ func TestSavedFailureGetsTheBuiltInLabsThatItLacks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := lab.test("election", "restarts"); err != nil {
+	if _, err := lab.Test("election", "restarts"); err != nil {
 		t.Error(err)
 	}
 }

@@ -22,7 +22,6 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
-	"github.com/raftlab/raftlab/internal/lab/score"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/limits"
@@ -106,7 +105,7 @@ func (p *Program) reproducer(t *TestResult) (*Reproducer, error) {
 
 	f := t.Failure
 	r := &Reproducer{
-		Format: reproducerFormat, Grader: Version(), Kind: p.kind, Raft: p.raft(), Seed: t.Runs[i].Seed,
+		Format: reproducerFormat, Grader: Version(), Kind: p.kind, Raft: p.Raft(), Seed: t.Runs[i].Seed,
 		Property: f.Property, Time: f.Time, Message: f.Message, Hash: t.Runs[i].Hash, Edition: p.testerEdition(),
 		Withheld: f.Withheld, files: make(map[string][]byte),
 	}
@@ -178,7 +177,7 @@ func (r *Reproducer) Lab() (*Lab, error) {
 	}
 	return ReadStoredLab(files, func(lab *Lab) bool {
 		part, name, _ := strings.Cut(r.Test, "/")
-		_, err := lab.test(part, name)
+		_, err := lab.Test(part, name)
 		return err == nil
 	})
 }
@@ -232,7 +231,7 @@ func (r *Reproducer) resolveTest(p *Program) (*Program, *script.Test, error) {
 		return p.withLab(lab), lab.Parts[0].Tests[0], nil
 	}
 	part, name, _ := strings.Cut(r.Test, "/")
-	t, err := lab.test(part, name)
+	t, err := lab.Test(part, name)
 	return p.withLab(lab), t, err
 }
 
@@ -257,22 +256,7 @@ func Replay(ctx context.Context, p *Program, r *Reproducer) (*TestResult, *Trace
 	if err != nil {
 		return nil, nil, err
 	}
-	res := testResult(t, out)
-	p.findCauses(ctx, []*TestResult{res}, nil)
-	return res, out.Trace, nil
-}
-
-// testResult judges a test by a single run.
-func testResult(t *script.Test, out *Outcome) *TestResult {
-	pl := &plan{spec: Spec{Seed: out.Run.Seed, Seeds: 1}}
-	pl.add(t, 0)
-	outcomes := []*Outcome{out}
-	outcome, mistake, err := pl.summarize(0, outcomes)
-	if err != nil {
-		panic(err) // unreachable: the plan needs only this one outcome
-	}
-	scores := score.Part([]score.Test{{Max: t.Points, Outcome: outcome, Mistake: mistake}}, score.Policy{})
-	return pl.testResult(0, outcomes, scores[0])
+	return out.explain().TestResult(), out.Trace, nil
 }
 
 // WriteTo writes r as a zip archive. The same failure always gives the same bytes.

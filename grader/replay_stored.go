@@ -84,7 +84,7 @@ func (r *Reproducer) withSavedRules(ctx context.Context, p *Program) *Program {
 		if err != nil {
 			return false
 		}
-		out, err := p.run(ctx, t, r.Seed, runOptions{})
+		out, err := p.WithWatcher(nil).run(ctx, t, r.Seed, runOptions{})
 		return err == nil && out.Run.Hash == r.Hash
 	}
 

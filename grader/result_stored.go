@@ -5,8 +5,8 @@ package grader
 //   - Format 1 (release 0.1) has other keys, some plain strings where there are objects now, and texts only in English.
 //     FromFormat1 converts it.
 //   - Format 2 is the current one, and has only gained fields. Result.Upgrade derives Failure.EvidenceWithLines and the
-//     marks of idle waits. The files stored.go of the packages diagnosis and activity derive the kinds of causes and of
-//     waits.
+//     marks of idle waits. The kinds of waits and of causes are derived from their texts while they are decoded. Of the
+//     causes, that works only for the kind "wrong".
 //
 // Other fields can't be derived, and stay empty: Result.Rules, TestResult.MITName, TestResult.WaivedRuns and the
 // heading of a key's history. Results up to release 0.10 also lack the paths of a cause, and the functions of source
@@ -130,7 +130,7 @@ func (f *Failure) upgrade() {
 		return
 	}
 
-	f.markIdleWaits()
+	f.Activity = MarkIdleWaits(f.Activity)
 	for _, e := range f.Evidence {
 		if revealsLine(e) && !slices.Contains(f.EvidenceWithLines, e) {
 			f.EvidenceWithLines = append(f.EvidenceWithLines, e)
@@ -142,4 +142,43 @@ func (f *Failure) upgrade() {
 // The prefixes are the old wording, so they must not change when the messages are reworded.
 func revealsLine(evidence i18n.Text) bool {
 	return strings.HasPrefix(evidence.En, "grade held a goroutine") || strings.HasPrefix(evidence.En, "grade vet, ")
+}
+
+// wrongStepTitle identifies a cause of the kind "wrong" in a result without kinds. It is the old wording, so it must
+// not change when the titles are reworded.
+const wrongStepTitle = "First wrong step"
+
+// UnmarshalJSON decodes a Cause. It gives a cause with a Kind the current heading, and derives a missing Kind.
+func (c *Cause) UnmarshalJSON(data []byte) error {
+	type fields Cause // has no UnmarshalJSON method, which avoids infinite recursion
+	if err := json.Unmarshal(data, (*fields)(c)); err != nil {
+		return err
+	}
+	if title, known := causeTitles[c.Kind]; known {
+		c.Title = title
+	}
+	if c.Kind == "" && c.Title.En == wrongStepTitle {
+		c.Kind = CauseWrong
+	}
+	return nil
+}
+
+// waitKindsByState maps the English Wait.State of an old stored result to its kind. The keys are the old wording, so
+// they must not change when the messages are reworded.
+var waitKindsByState = map[string]WaitKind{
+	"sends on a nil channel":      OnNilChannel,
+	"receives from a nil channel": OnNilChannel,
+	"waits in Cond.Wait":          OnCond,
+}
+
+// UnmarshalJSON decodes a Wait, and fills in the Kind, which the results of earlier releases lack.
+func (w *Wait) UnmarshalJSON(data []byte) error {
+	type fields Wait // has no UnmarshalJSON method, which avoids infinite recursion
+	if err := json.Unmarshal(data, (*fields)(w)); err != nil {
+		return err
+	}
+	if w.Kind == "" {
+		w.Kind = waitKindsByState[w.State.En]
+	}
+	return nil
 }

@@ -16,7 +16,6 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/internal/check"
-	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/courseyear"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sim/tester"
@@ -63,8 +62,8 @@ func (p *Program) testerEdition() string {
 // imitatesTester reports whether the lab's tests treat the program like the tester of its course year.
 func (p *Program) imitatesTester() bool { return p.lab.CourseTester && p.testerEdition() != "" }
 
-// habits returns the habits of a test with `like` if `mirrors` is set, and otherwise those of all other runs.
-func (p *Program) habits(mirrors bool) wire.Habits {
+// Habits returns the habits of a test with `like` if `mirrors` is set, and otherwise those of all other runs.
+func (p *Program) Habits(mirrors bool) wire.Habits {
 	if !p.imitatesTester() {
 		return 0
 	}
@@ -77,7 +76,7 @@ func (p *Program) withHabits(t *script.Test) *script.Test {
 		return t
 	}
 	imitation := *t
-	imitation.Config.Habits = p.habits(t.CourseTest != "")
+	imitation.Config.Habits = p.Habits(t.CourseTest != "")
 	return &imitation
 }
 
@@ -114,7 +113,7 @@ func (p *Program) mayApplyIndex0() bool {
 }
 
 // judgeAsCourse returns the outcome that counts for a failed run. That is `failed`, unless the test has `like` and
-// passes without the checks that the course's tester lacks. It may set failed.Latent, or add evidence to the failure.
+// passes without the checks that the course's tester lacks. It may set failed.Latent, or note the consequence.
 func (p *Program) judgeAsCourse(
 	ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome,
 ) (*Outcome, error) {
@@ -139,7 +138,7 @@ func (p *Program) judgeAsCourse(
 	case passes:
 		failed.Latent = &LatentMistake{Kind: string(failed.failedCheck), Passed: continued.Run}
 	case mirrors:
-		failed.Failure.addKeyEvidence(consequenceNote(continued.Failure))
+		failed.simulation.Consequence = &continued.Failure.Violation
 	}
 	return failed, nil
 }
@@ -149,12 +148,4 @@ func (p *Program) judgeAsCourse(
 func lostProperty(out *script.Outcome) bool {
 	_, inScript := errors.AsType[*script.Error](out.Err)
 	return inScript && slices.ContainsFunc(out.Harmless, func(v *check.Violation) bool { return v.Check != "" })
-}
-
-// consequenceNote explains why a test with `like` fails, although its report shows a violation that the course's
-// tester cannot see. f is the failure that follows when the run continues.
-func consequenceNote(f *Failure) i18n.Text {
-	return i18n.Sprintf(
-		"The course's tester cannot see this violation, but it can see the failure that follows: %v",
-		"课程的测试程序看不到这次违规，但能看到随后出现的失败：%v", f.Message)
 }

@@ -41,11 +41,7 @@ func (p *Program) isolateRound(
 	if alone.failedRound == failed.failedRound && alone.failedCheck == "" {
 		return alone, nil
 	}
-	if alone.Failure == nil {
-		failed.Failure.Evidence = append(failed.Failure.Evidence, i18n.New(
-			"The test tries one fault per round. This round passes on a fresh cluster, so the earlier rounds or the timing matter too.",
-			"这个测试每一轮尝试一种故障。这一轮在全新的集群上能通过，所以之前的各轮或时序也有影响。"))
-	}
+	failed.simulation.PassesAlone = alone.Failure == nil
 	return failed, nil
 }
 

@@ -20,7 +20,7 @@ func TestScriptBugKeepsOtherResults(t *testing.T) {
 	}
 	p := Reference(lab)
 	p.kind = "native"
-	broken, _ := p.lab.test("agreement", "backup")
+	broken, _ := p.lab.Test("agreement", "backup")
 	broken.Servers = 1 // the script expects five
 
 	spec := Spec{Match: regexp.MustCompile("^agreement/(basic|backup)$"), Seeds: 2}
@@ -67,7 +67,7 @@ func TestScriptBugKeepsOtherResults(t *testing.T) {
 	// A program can't escape a failure by breaking the script with an earlier seed.
 	last := outcomes[len(outcomes)-1]
 	last.Run.Status = Failed
-	last.Failure = &Failure{Kind: check.Safety, Seed: last.Run.Seed}
+	last.Failure = &Failure{Violation: Violation{Kind: check.Safety, Seed: last.Run.Seed}}
 	spec.FailFast = true
 	res, err = p.Verdict(spec, outcomes)
 	if err != nil || res.Status != Failed || res.Parts[0].Tests[1].Failure != last.Failure {

@@ -63,14 +63,14 @@ func TestATraceContainsItsViolation(t *testing.T) {
 	if f == nil {
 		t.Fatal("Failure = nil, want the violation of Election Safety")
 	}
-	wantFailure := Failure{
+	wantFailure := Failure{Violation: Violation{
 		Property: "Election Safety", Section: "§5.2", Kind: check.Safety, Time: 9, Server: 1, Seed: 4,
 		Test: "election.star:12", Source: "c.wait_leader()",
-	}
-	gotFailure := Failure{
+	}}
+	gotFailure := Failure{Violation: Violation{
 		Property: f.Property, Section: f.Section, Kind: f.Kind, Time: f.Time, Server: f.Server, Seed: f.Seed,
 		Test: f.Test, Source: f.Source,
-	}
+	}}
 	if d := cmp.Diff(wantFailure, gotFailure); d != "" {
 		t.Errorf("the failure (-want +got):\n%s", d)
 	}
@@ -136,8 +136,8 @@ func TestATraceWithAnUnknownPropertyIsRead(t *testing.T) {
 	}
 
 	f := got.Failure
-	want := Failure{Property: "Peace", Kind: check.Engine, Section: ""}
-	if d := cmp.Diff(want, Failure{Property: f.Property, Kind: f.Kind, Section: f.Section}); d != "" {
+	want := Failure{Violation: Violation{Property: "Peace", Kind: check.Engine, Section: ""}}
+	if d := cmp.Diff(want, Failure{Violation: Violation{Property: f.Property, Kind: f.Kind, Section: f.Section}}); d != "" {
 		t.Errorf("the failure (-want +got):\n%s", d)
 	}
 }
@@ -147,7 +147,9 @@ func TestATraceWithAnUnknownPropertyIsRead(t *testing.T) {
 func TestATraceCarriesTheHistory(t *testing.T) {
 	lines := []check.Operation{{ID: 3, Client: "C0", Call: 5, Return: 9, Operation: `Append("a", "x")`, Result: "OK"}, {ID: 4, Client: "C1", Call: 6, Return: -1, Operation: `Get("a")`}}
 	broken := sim.Record{T: 9, Kind: sim.RecViolation, Node: -1, Peer: -1, Name: "Linearizability", Data: []byte("no order")}
-	h := sim.Header{Lab: "kv", Test: "faults/storm", Servers: 3, Clients: 2, Extra: encodeHistory(&Failure{History: lines})}
+	h := sim.Header{Lab: "kv", Test: "faults/storm", Servers: 3, Clients: 2, Extra: encodeHistory(&Failure{
+		Violation: Violation{History: lines},
+	})}
 	got, _, err := ReadTrace(traceOf(t, h, broken))
 	if err != nil || !slices.Equal(got.Failure.History, lines) {
 		t.Errorf("expected %v, found %+v, %v", lines, got.Failure, err)

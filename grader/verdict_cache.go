@@ -31,7 +31,7 @@ func (p *Program) passedFile(dir string) string {
 		return ""
 	}
 	// The course year is part of the key, because it decides which violations a run tolerates.
-	key := []string{executableChecksum(), p.lab.Hash, p.module.Hash, string(p.raft()), p.edition.Name}
+	key := []string{executableChecksum(), p.lab.Hash, p.module.Hash, string(p.Raft()), p.edition.Name}
 	sum := sha256.Sum256([]byte(strings.Join(key, " ")))
 	return filepath.Join(dir, hex.EncodeToString(sum[:])+".json")
 }

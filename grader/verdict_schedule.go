@@ -41,7 +41,11 @@ func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o O
 		if needed.Err() != nil {
 			out, err = nil, nil
 		}
-		s.end(i, out, err)
+		// A result describes only the first failure of each test.
+		if !s.followsFailure(i) {
+			out.explain()
+		}
+		s.end(i, out.forgetSimulation(), err)
 		return nil
 	})
 	return cmp.Or(ctx.Err(), s.firstError())
@@ -223,6 +227,14 @@ func (s *schedule) firstError() error {
 		}
 	}
 	return nil
+}
+
+// followsFailure reports whether the run's test has already failed with an earlier seed.
+func (s *schedule) followsFailure(run int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	earlier := s.outcomes[s.plan.tests[s.plan.runs[run].test].first:run]
+	return slices.ContainsFunc(earlier, func(o *Outcome) bool { return o != nil && o.hasViolation() })
 }
 
 // noteFailure records a failed run. It returns a result for Progress.Failed, or nil if the test already failed before.

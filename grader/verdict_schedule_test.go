@@ -307,7 +307,7 @@ func TestRepeatedStallsStopEarly(t *testing.T) {
 			outcomes[i] = &Outcome{}
 			if i < c.stalls {
 				outcomes[i].Run = RunResult{Virtual: 20 * sim.Second, Fuel: c.fuel}
-				outcomes[i].Failure = &Failure{Property: string(check.ClientProgress)}
+				outcomes[i].Failure = &Failure{Violation: Violation{Property: string(check.ClientProgress)}}
 			}
 		}
 		if c.want == 0 {
@@ -347,7 +347,7 @@ func TestLateStallsStopEarly(t *testing.T) {
 			outcomes[i] = &Outcome{}
 			if i >= len(outcomes)-c.stalls {
 				outcomes[i].Run = RunResult{Virtual: 20 * sim.Second, Fuel: c.fuel}
-				outcomes[i].Failure = &Failure{Property: string(check.ClientProgress)}
+				outcomes[i].Failure = &Failure{Violation: Violation{Property: string(check.ClientProgress)}}
 			}
 		}
 		if got := len(pl.tests) - pl.testsToRun(outcomes); got != c.skipped {
@@ -363,11 +363,17 @@ func TestEndlessLoopsCountAsStalls(t *testing.T) {
 		out  Outcome
 		want bool
 	}{
-		{"a loop that blocks the server", Outcome{Failure: &Failure{Property: string(check.NoBusyLoop)}}, true},
-		{"a loop and a missed deadline", Outcome{Run: spinning, Failure: &Failure{Kind: check.Liveness}}, true},
-		{"a loop that uses up the fuel", Outcome{Failure: &Failure{Property: string(check.Work)}}, true},
-		{"only a missed deadline", Outcome{Failure: &Failure{Kind: check.Liveness}}, false},
-		{"a loop and an unrelated bug", Outcome{Run: spinning, Failure: &Failure{Kind: check.Safety}}, false},
+		{"a loop that blocks the server", Outcome{Failure: &Failure{
+			Violation: Violation{Property: string(check.NoBusyLoop)},
+		}}, true},
+		{"a loop and a missed deadline", Outcome{Run: spinning, Failure: &Failure{
+			Violation: Violation{Kind: check.Liveness},
+		}}, true},
+		{"a loop that uses up the fuel", Outcome{Failure: &Failure{Violation: Violation{Property: string(check.Work)}}}, true},
+		{"only a missed deadline", Outcome{Failure: &Failure{Violation: Violation{Kind: check.Liveness}}}, false},
+		{"a loop and an unrelated bug", Outcome{Run: spinning, Failure: &Failure{
+			Violation: Violation{Kind: check.Safety},
+		}}, false},
 		{"a harmless loop", Outcome{Run: spinning}, false},
 	} {
 		if got := c.out.stalled(); got != c.want {

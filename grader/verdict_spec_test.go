@@ -175,7 +175,7 @@ test(lambda c: None, name = "copies", replaces = ["election/voter_restarts"])`)}
 		}
 	}
 
-	if x, err := mustReadLab(t, files).test("election", "voter_restarts"); err != nil || x.Name != "copies" {
+	if x, err := mustReadLab(t, files).Test("election", "voter_restarts"); err != nil || x.Name != "copies" {
 		t.Errorf("expected persistence/copies, found %+v, %v", x, err)
 	}
 }

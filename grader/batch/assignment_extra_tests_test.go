@@ -53,8 +53,10 @@ func resultFailing(lab *grader.Lab, failing ...string) *grader.Result {
 			if slices.Contains(failing, t.Names()[0]) {
 				x.Status = grader.Failed
 				x.Points = 0
-				x.Failure = &grader.Failure{Kind: check.Safety, Property: "Log Matching", Server: -1, Seed: 4711,
-					Message: i18n.New("the logs differ", "日志不同"), Replay: "grade --seed 4711"}
+				x.Failure = &grader.Failure{Violation: grader.Violation{
+					Kind: check.Safety, Property: "Log Matching", Server: -1, Seed: 4711,
+					Message: i18n.New("the logs differ", "日志不同"), Replay: "grade --seed 4711",
+				}}
 			}
 			part.Tests = append(part.Tests, x)
 		}
@@ -197,7 +199,7 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: os.DirFS("../testdata/example-bug")},
+	program, err := explain.Build(t.Context(), lab, submission.Source{Dir: ".", Files: os.DirFS("../testdata/example-bug")},
 		build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)

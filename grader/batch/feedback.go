@@ -14,6 +14,7 @@ import (
 	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
@@ -297,7 +298,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 				t.BuildError = nil
 				t.Races = nil
 				if g.course.Feedback.HideLines {
-					t = *t.WithoutLines()
+					t = *redact.Lines(&t)
 				}
 			} else {
 				t = *tg.result

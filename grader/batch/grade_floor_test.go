@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -29,7 +30,7 @@ test(passes, name = "b", like = "TestBackupB", seeds = 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return grader.Reference(lab)
+	return explain.Watch(grader.Reference(lab))
 }
 
 func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
@@ -50,7 +51,7 @@ test(t, name = "h", points = 3, seeds = 1)`
 		t.Fatal(err)
 	}
 
-	program := grader.Reference(lab)
+	program := explain.Watch(grader.Reference(lab))
 	for seed := range uint64(300) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		c := pointsCase{T: t, program: program, outcomes: make(map[string]*grader.Outcome)}
@@ -78,7 +79,9 @@ func randomOutcome(rng *rand.Rand) *grader.Outcome {
 	}
 
 	kind := []check.Kind{check.Safety, check.Fault, check.Liveness}[rng.IntN(3)]
-	out := &grader.Outcome{Run: grader.RunResult{Seed: 1, Status: grader.Failed}, Failure: &grader.Failure{Kind: kind}}
+	out := &grader.Outcome{Run: grader.RunResult{Seed: 1, Status: grader.Failed}, Failure: &grader.Failure{
+		Violation: grader.Violation{Kind: kind},
+	}}
 	if rng.IntN(2) == 0 {
 		out.Latent = &grader.LatentMistake{Kind: fmt.Sprint(rng.IntN(2)), Passed: passed}
 	}

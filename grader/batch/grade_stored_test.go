@@ -35,7 +35,7 @@ func TestAnEarlierResultChargesALatentMistakeOnce(t *testing.T) {
 		{"it has no points", Course{Points: map[string]float64{"p/a": 0}}, "failed , passed p/b"},
 		{"it is hidden", Course{Tests: TestRules{FullMarks: []string{"p/c"}}, Feedback: FeedbackRules{Hidden: []string{"p/a"}}}, "passed , passed "},
 	} {
-		failure := &grader.Failure{Property: "Apply Order"}
+		failure := &grader.Failure{Violation: grader.Violation{Property: "Apply Order"}}
 		stored := []grader.TestResult{
 			{Part: "p", Name: "a", Status: grader.Failed, Failure: failure},
 			{Part: "p", Name: "b", Status: grader.Passed, SameMistakeAs: "p/a", Waived: failure},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/lab/score"
@@ -142,7 +143,7 @@ func (t *TestGrade) setScore(lab *grader.Lab, s score.Score) {
 
 	switch {
 	case s.ForAdvice:
-		t.result = lab.EnforceAdvice(res)
+		t.result = advice.Enforce(lab, res)
 	case res.Mistake == "":
 	case s.Passed:
 		t.result = asPassed(res)
@@ -197,7 +198,7 @@ func (g *Grade) withholdDetails() {
 		for i := range tests {
 			t := &tests[i]
 			if t.result != nil && g.course.Feedback.HideLines {
-				t.result = t.result.WithoutLines()
+				t.result = redact.Lines(t.result)
 			}
 			if t.result != nil && hidden[t.result.SameMistakeAs] {
 				t.result = withoutWaiver(t.result)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -19,9 +19,11 @@ func TestCourseWithholdsLines(t *testing.T) {
 		t.Fatal(err)
 	}
 	part := lab.Parts[0]
-	found := &grader.Cause{What: i18n.Verbatim("votes twice"), Lines: []diagnosis.Line{{File: "raft.go", Line: 7}}}
+	found := &grader.Cause{What: i18n.Verbatim("votes twice"), Lines: []grader.CauseLine{{File: "raft.go", Line: 7}}}
 	res := &grader.Result{Parts: []grader.PartResult{{Name: part.Name, Tests: []grader.TestResult{
-		{Part: part.Name, Name: part.Tests[0].Name, Status: grader.Failed, Failure: &grader.Failure{Cause: found}},
+		{Part: part.Name, Name: part.Tests[0].Name, Status: grader.Failed, Failure: &grader.Failure{
+			Explanation: grader.Explanation{Cause: found},
+		}},
 	}}}}
 
 	for file, want := range map[string]int{"": 1, "[feedback]\nhide_lines = true": 0} {
@@ -50,7 +52,7 @@ func TestFullMarksWithholdLines(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	found := &grader.Cause{Lines: []diagnosis.Line{{File: "raft.go", Line: 7}}}
+	found := &grader.Cause{Lines: []grader.CauseLine{{File: "raft.go", Line: 7}}}
 	runs := []grader.RunResult{{Status: grader.Passed, Harmless: []grader.HarmlessViolation{{Cause: found}}}}
 	res := &grader.Result{Parts: []grader.PartResult{{Name: "election", Tests: []grader.TestResult{
 		{Part: "election", Name: lab.Parts[0].Tests[0].Name, Status: grader.Failed, Runs: runs},
@@ -74,8 +76,10 @@ func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 	}
 
 	for _, f := range []*grader.Failure{
-		{Evidence: []i18n.Text{other, marked}, EvidenceWithLines: []i18n.Text{marked}},
-		{Evidence: append(stored, other)},
+		{Explanation: grader.Explanation{
+			Evidence: []i18n.Text{other, marked}, EvidenceWithLines: []i18n.Text{marked},
+		}},
+		{Explanation: grader.Explanation{Evidence: append(stored, other)}},
 	} {
 		r := &Record{Format: RecordFormat, Verdict: verdict.Graded, Key: new(Spec).Key(""), Result: &grader.Result{
 			Parts: []grader.PartResult{{Tests: []grader.TestResult{{Failure: f}}}},
@@ -84,7 +88,7 @@ func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := r.Result.Parts[0].Tests[0].WithoutLines().Failure
+		got := redact.Lines(&r.Result.Parts[0].Tests[0]).Failure
 		if !slices.Equal(got.Evidence, []i18n.Text{other}) || got.EvidenceWithLines != nil {
 			t.Errorf("%v became %v and %v", f.Evidence, got.Evidence, got.EvidenceWithLines)
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -50,11 +51,11 @@ func prepareInterview(ctx context.Context, program *grader.Program, res *grader.
 
 	var best *Interview
 	for _, r := range runs[:min(runsTried, len(runs))] {
-		rec, questions, err := program.Interview(ctx, r)
+		rec, questions, err := recording.Interview(ctx, program, r)
 		if err != nil {
 			return nil, err
 		}
-		askable := len(grader.ChooseQuestions(questions, 0))
+		askable := len(recording.ChooseQuestions(questions, 0))
 		better := best == nil || len(questions) > len(best.Questions)
 		if askable == 0 || !better {
 			continue
@@ -69,7 +70,7 @@ func prepareInterview(ctx context.Context, program *grader.Program, res *grader.
 		if err != nil {
 			return nil, err
 		}
-		if askable == grader.Questions {
+		if askable == recording.Questions {
 			break
 		}
 	}
@@ -99,7 +100,7 @@ func (s *Store) writeInterview(g *Grade, kept *storedTrace, v view, b *GradeBook
 
 	interview := kept.Interview
 	student := sha256.Sum256([]byte(g.ID))
-	questions := grader.ChooseQuestions(interview.Questions, binary.BigEndian.Uint64(student[:]))
+	questions := recording.ChooseQuestions(interview.Questions, binary.BigEndian.Uint64(student[:]))
 
 	test := *interview.Result
 	test.Title = test.Title.Add(interviewScope(g.lab, b.folder.spec.Raft.IsReference()))

@@ -24,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/course/intake"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/courselabs"
@@ -187,7 +188,7 @@ func (j *Job) grade(
 		return gradeInterpreted(ctx, lab, src, buildOptions, spec, j.interpretedTest)
 	}
 
-	program, err := grader.Build(ctx, lab, src, buildOptions)
+	program, err := explain.Build(ctx, lab, src, buildOptions)
 	if err != nil {
 		return nil, err
 	}
@@ -234,7 +235,7 @@ func (j *Job) grade(
 }
 
 // keepTrace stores a failing run in the reply for the HTML replay, unless its trace is too large.
-func (r *Reply) keepTrace(t *grader.TestResult, rec *grader.Recording) (kept bool, _ error) {
+func (r *Reply) keepTrace(t *grader.TestResult, rec *recording.Recording) (kept bool, _ error) {
 	trace, err := rec.Outcome.Trace.Encode()
 	if err != nil || len(trace) > maxTrace {
 		return false, nil

@@ -82,7 +82,7 @@ func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*J
 			if kind, fails := map[byte]check.Kind{'-': check.Liveness, '!': check.Safety}[mark]; fails {
 				t.Status = grader.Failed
 				t.Points = 0
-				t.Failure = &grader.Failure{Kind: kind}
+				t.Failure = &grader.Failure{Violation: grader.Violation{Kind: kind}}
 			} else if mark != '+' {
 				r.Verdict = verdict.NoBuild
 				r.Result = nil

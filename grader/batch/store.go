@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/confine"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/course/intake"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -275,11 +276,11 @@ func (s *Store) endPreview() { s.records.Clear() }
 // A storedTrace is the content of traces/KEY.json: the failing run that the student should look at first, and the run
 // and questions for an oral exam.
 type storedTrace struct {
-	Test      string            `json:"test,omitempty"` // part/test; "" if no run failed
-	Seed      uint64            `json:"seed,omitempty"`
-	Trace     []byte            `json:"trace,omitempty"`
-	Variables *grader.Variables `json:"variables,omitempty"`
-	Interview *Interview        `json:"interview,omitempty"`
+	Test      string               `json:"test,omitempty"` // part/test; "" if no run failed
+	Seed      uint64               `json:"seed,omitempty"`
+	Trace     []byte               `json:"trace,omitempty"`
+	Variables *recording.Variables `json:"variables,omitempty"`
+	Interview *Interview           `json:"interview,omitempty"`
 }
 
 // readTrace reads traces/KEY.json. It returns nil if the file is missing or damaged.

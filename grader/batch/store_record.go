@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -233,11 +234,11 @@ func withoutIndentation(text []byte) []byte {
 // Interview contains one run of a submission and questions about that run. The student's ID determines which of the
 // questions are asked, so students who submitted the same code can get different questions.
 type Interview struct {
-	Test      string             `json:"test"` // part/test
-	Result    *grader.TestResult `json:"result"`
-	Questions []grader.Question  `json:"questions"`
-	Trace     []byte             `json:"trace"`
-	Variables *grader.Variables  `json:"variables,omitempty"`
+	Test      string               `json:"test"` // part/test
+	Result    *grader.TestResult   `json:"result"`
+	Questions []recording.Question `json:"questions"`
+	Trace     []byte               `json:"trace"`
+	Variables *recording.Variables `json:"variables,omitempty"`
 }
 
 // A certainty ranks the results of one grading. A result never replaces a more certain one.
@@ -266,11 +267,11 @@ type Reply struct {
 	Usage  confine.ResourceUsage `json:"cost"`
 	// Trace is the trace of the failing run that the student should look at first. TraceTest and TraceSeed identify
 	// the run.
-	Trace     []byte            `json:"trace,omitempty"`
-	TraceTest string            `json:"traceTest,omitempty"`
-	TraceSeed uint64            `json:"traceSeed,omitempty"`
-	Variables *grader.Variables `json:"variables,omitempty"`
-	Interview *Interview        `json:"interview,omitempty"`
+	Trace     []byte               `json:"trace,omitempty"`
+	TraceTest string               `json:"traceTest,omitempty"`
+	TraceSeed uint64               `json:"traceSeed,omitempty"`
+	Variables *recording.Variables `json:"variables,omitempty"`
+	Interview *Interview           `json:"interview,omitempty"`
 }
 
 // maxTrace is the maximum size of a trace for an HTML replay, in bytes.

@@ -33,6 +33,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/course/intake"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
@@ -263,7 +264,7 @@ func (s *Store) Manifest() (*Manifest, error) {
 // doesn't prove their answers. For example, a variable that has its old value after a restart may not have come from
 // the disk.
 func (x *Interview) upgrade() {
-	isRetired := func(q grader.Question) bool { return slices.Contains([]int{1, 3, 5, 6}, q.Kind) }
+	isRetired := func(q recording.Question) bool { return slices.Contains([]int{1, 3, 5, 6}, q.Kind) }
 	x.Questions = slices.DeleteFunc(x.Questions, isRetired)
 	if x.Result != nil {
 		x.Result.Upgrade()

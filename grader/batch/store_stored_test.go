@@ -19,6 +19,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/safewrite"
 )
@@ -338,7 +339,7 @@ func TestFactsOfFormat1(t *testing.T) {
 func TestStoredQuestionsOfRetiredKindsAreDropped(t *testing.T) {
 	s := &Store{dir: t.TempDir()}
 	key := ledger.Hash(nil)
-	stored := storedTrace{Interview: &Interview{Questions: []grader.Question{{Kind: 3}, {Kind: 0, Record: 2}, {Kind: 5}}}}
+	stored := storedTrace{Interview: &Interview{Questions: []recording.Question{{Kind: 3}, {Kind: 0, Record: 2}, {Kind: 5}}}}
 	if err := safewrite.Write(s.path("traces", key, ".json"), indentedJSON(stored)); err != nil {
 		t.Fatal(err)
 	}

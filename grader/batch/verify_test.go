@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/internal/course/intake"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -50,7 +51,7 @@ func gradeExampleBug(t *testing.T) *Record {
 func grade(t *testing.T, lab *grader.Lab, files fs.FS, spec grader.Spec) *grader.Result {
 	t.Helper()
 	tier.Long(t)
-	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: files},
+	program, err := explain.Build(t.Context(), lab, submission.Source{Dir: ".", Files: files},
 		build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)

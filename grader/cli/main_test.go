@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -75,7 +76,7 @@ func gradeFolder(t *testing.T, dir, match string) *grader.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: dir}, build.Options{ModuleDir: session.ModuleDir()})
+	program, err := explain.Build(t.Context(), lab, submission.Source{Dir: dir}, build.Options{ModuleDir: session.ModuleDir()})
 	if err != nil {
 		t.Fatal(err)
 	}

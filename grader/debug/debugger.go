@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
@@ -17,7 +17,7 @@ import (
 // A Debugger moves forward and backward through a recorded run, and inspects the servers at the current step. In each
 // step, one server handles one event.
 type Debugger struct {
-	rec  *grader.Recording
+	rec  *recording.Recording
 	lang string
 
 	// current is the number of steps executed so far. The current step is rec.Steps[current-1], and 0 means the start
@@ -42,7 +42,7 @@ type whenResult struct {
 
 // New returns a Debugger positioned after the last step of rec. The callback must return the locks and goroutine
 // stacks of a server after the given number of steps.
-func New(rec *grader.Recording, lang string, goroutines func(step, server int) (string, error)) *Debugger {
+func New(rec *recording.Recording, lang string, goroutines func(step, server int) (string, error)) *Debugger {
 	return &Debugger{
 		rec: rec, lang: lang, current: len(rec.Steps), goroutines: goroutines,
 		elements: make(map[variable]func(int) string),

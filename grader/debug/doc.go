@@ -3,7 +3,7 @@
 //
 // # The recorded run
 //
-// A [grader.Recording] divides a run into steps. A step is one server's handling of one event, such as a message or a
+// A [recording.Recording] divides a run into steps. A step is one server's handling of one event, such as a message or a
 // timer. A [Debugger] is a position between two steps. Its commands move that position, for example to the step that
 // set a variable, and show the variables, messages and goroutines there.
 //

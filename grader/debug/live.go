@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -27,7 +28,7 @@ type Session struct {
 	run       grader.Run
 	lab       *grader.Lab
 	program   *build.Native
-	recording recording
+	recording histories
 }
 
 // A Stop is an automatic breakpoint: the server stops at Place while it handles Event.
@@ -52,13 +53,13 @@ func Prepare(ctx context.Context, lab *grader.Lab, src submission.Source, r grad
 	}
 
 	o.Record = true
-	program, err := grader.Build(ctx, lab, src, o)
+	program, err := explain.Build(ctx, lab, src, o)
 	if err != nil {
 		return nil, err
 	}
 	defer program.Close()
 
-	s := &Session{run: r, lab: program.Lab(), recording: recording{}}
+	s := &Session{run: r, lab: program.Lab(), recording: histories{}}
 	recorded := program.WithServers(s.recording.factory)
 	if graded.Run.KillAt != 0 {
 		// Wrapped servers can't leave their simulation, so Run would not find the crash at which Kill fails.
@@ -79,7 +80,7 @@ func Prepare(ctx context.Context, lab *grader.Lab, src submission.Source, r grad
 func runWithCause(
 	ctx context.Context, lab *grader.Lab, src submission.Source, r grader.Run, o build.Options,
 ) (*grader.Outcome, error) {
-	program, err := grader.Build(ctx, lab, src, o)
+	program, err := explain.Build(ctx, lab, src, o)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +90,7 @@ func runWithCause(
 	if err != nil || out.Failure == nil {
 		return out, err
 	}
-	return out, grader.FindCause(ctx, program, r, out)
+	return out, explain.FindCause(ctx, program, r, out)
 }
 
 // compile builds the native program with its automatic breakpoints. It runs the program once without a debugger, and
@@ -137,7 +138,7 @@ func (s *Session) repeat(ctx context.Context, p *process) (*grader.Outcome, erro
 	}
 
 	native := grader.NewProgram(s.lab, s.program.Edition, func(grader.Run) sim.Factory { return factory })
-	return native.Repeat(ctx, s.run, s.Sandbox)
+	return explain.Watch(native).Repeat(ctx, s.run, s.Sandbox)
 }
 
 // Same compares the native run with the run in the sandbox. The first result is true if both runs pass, or if both

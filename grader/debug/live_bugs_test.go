@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
@@ -109,7 +110,7 @@ func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	}
 
 	src := submission.Source{Dir: ".", Files: files}
-	program, err := grader.Build(t.Context(), lab, src, build.Options{Record: true, ModuleDir: testkit.ModuleCache(t)})
+	program, err := explain.Build(t.Context(), lab, src, build.Options{Record: true, ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +121,7 @@ func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 		t.Fatal(err)
 	}
 	for _, r := range slices.Concat(likely, runs) {
-		s := &Session{run: r, lab: lab, recording: recording{}}
+		s := &Session{run: r, lab: lab, recording: histories{}}
 		s.Sandbox, err = program.WithServers(s.recording.factory).Run(t.Context(), r)
 		if err != nil {
 			t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -22,7 +23,7 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 		t.Fatal(err)
 	}
 	src := submission.Source{Dir: "../testdata/correct", Lab: lab.Submission()}
-	program, err := grader.Build(t.Context(), lab, src, build.Options{Record: true, ModuleDir: testkit.ModuleCache(t)})
+	program, err := explain.Build(t.Context(), lab, src, build.Options{Record: true, ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +48,7 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 
 	exact := map[string]int{}
 	for _, r := range runs {
-		s := &Session{run: r, lab: lab, program: native, recording: recording{}}
+		s := &Session{run: r, lab: lab, program: native, recording: histories{}}
 		s.Sandbox, err = program.WithServers(s.recording.factory).Run(t.Context(), r)
 		if err != nil {
 			t.Fatal(err)
@@ -55,7 +56,7 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 
 		recorded := s.recording
 		for name, drop := range without {
-			s.recording = recording{}
+			s.recording = histories{}
 			for start, h := range recorded {
 				cut := *h
 				drop(&cut.replay)
@@ -83,6 +84,6 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 		t.Logf("without %s: %d of %d runs are the same", name, exact[name], len(runs))
 	}
 	if exact["nothing"]*5 < len(runs)*4 || exact["the goroutines"] > len(runs)/2 || exact["the random numbers"] > len(runs)/2 {
-		t.Error("want most runs to be the same with the whole recording, and few with less")
+		t.Error("want most runs to be the same with the whole histories, and few with less")
 	}
 }

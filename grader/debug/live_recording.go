@@ -17,8 +17,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A recording holds what each server did during a run. A server gets a new history each time that it restarts.
-type recording map[incarnationID]*history
+// histories holds what each server did during a run. A server gets a new history each time that it restarts.
+type histories map[incarnationID]*history
 
 // An incarnationID identifies a node between one start and the next crash.
 type incarnationID struct{ node, incarnation int }
@@ -39,7 +39,7 @@ type step struct {
 }
 
 // incarnations returns the keys of r, sorted by node and then from oldest to newest.
-func (r recording) incarnations() []incarnationID {
+func (r histories) incarnations() []incarnationID {
 	return slices.SortedFunc(maps.Keys(r), func(a, b incarnationID) int {
 		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.incarnation, b.incarnation))
 	})
@@ -47,7 +47,7 @@ func (r recording) incarnations() []incarnationID {
 
 // factory returns a factory that creates servers with newServer, and records in r how they handle each event. The
 // program must be built with build.Options.Record.
-func (r recording) factory(newServer sim.Factory) sim.Factory {
+func (r histories) factory(newServer sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		h := new(history)
 		r[incarnationID{node, incarnation}] = h
@@ -115,7 +115,7 @@ const maxStops = 64
 // setBreakpoints sets breakpoints for the events that led to the failure f. Each breakpoint is active only during one
 // "step", in which a server handles that event. setBreakpoints returns the breakpoints in order of time, and their
 // distinct source lines.
-func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []string) {
+func (r histories) setBreakpoints(f *grader.Failure) (stops []Stop, places []string) {
 	// reached orders the stops. The events' own times can't, because the cause comes from another build of the program,
 	// whose clock may differ by nanoseconds.
 	reached := map[Stop]sim.Time{}
@@ -204,7 +204,7 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 
 // lastRequest finds the last RPC request that was handled before the failure f. It returns the recording of how it was
 // handled, and the node that handled it. If the test has clients, only requests from clients count.
-func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
+func (r histories) lastRequest(f *grader.Failure) (found *step, node int) {
 	for _, at := range r.incarnations() {
 		h := r[at]
 		for i := range h.steps {
@@ -221,7 +221,7 @@ func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
 
 // stepAt returns the recording of the event that a node handled at virtual time t, or nil. It tolerates a difference
 // below 1 µs, because the clock advances by 1 ns each time that the server reads it.
-func (r recording) stepAt(node int, t sim.Time) (found *step) {
+func (r histories) stepAt(node int, t sim.Time) (found *step) {
 	for _, at := range r.incarnations() {
 		h := r[at]
 		if at.node != node {

@@ -7,12 +7,12 @@ import (
 )
 
 func TestSimultaneousStopsAreSortedByServer(t *testing.T) {
-	r := recording{}
+	r := histories{}
 	for node := range 20 {
 		r[incarnationID{node, 0}] = &history{steps: []step{{place: "raft/raft.go:42", busy: true}}}
 	}
 
-	stops, _ := r.setBreakpoints(&grader.Failure{Server: -1})
+	stops, _ := r.setBreakpoints(&grader.Failure{Violation: grader.Violation{Server: -1}})
 	if len(stops) != len(r) {
 		t.Fatalf("got %d stops, want %d", len(stops), len(r))
 	}

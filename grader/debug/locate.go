@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -115,7 +116,7 @@ func (d *Debugger) failingStep() int {
 
 // stepOf returns the number of the step in which an event of the report happens, or 0.
 func (d *Debugger) stepOf(e grader.TimelineEvent) int {
-	return 1 + slices.IndexFunc(d.rec.Steps, func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time })
+	return 1 + slices.IndexFunc(d.rec.Steps, func(s recording.Step) bool { return s.Server == e.Server && s.Time == e.Time })
 }
 
 // stepAt returns the number of the first step at or after time t. If the run ends before t, it returns the last step.
@@ -141,7 +142,7 @@ func (d *Debugger) stepAt(t, precision sim.Time) int {
 		}
 	}
 
-	if i := slices.IndexFunc(d.rec.Steps, func(s grader.Step) bool { return s.Time >= t }); i >= 0 {
+	if i := slices.IndexFunc(d.rec.Steps, func(s recording.Step) bool { return s.Time >= t }); i >= 0 {
 		return i + 1
 	}
 	return len(d.rec.Steps)

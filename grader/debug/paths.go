@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -58,7 +58,7 @@ func (d *Debugger) paths(args string) string {
 	}
 
 	var paths string
-	if all || activity.Height(a.Paths) <= maxPathLines {
+	if all || pathHeight(a.Paths...) <= maxPathLines {
 		paths = d.listPaths(a.Paths)
 	} else {
 		paths = d.listPaths(abridge(a.Paths, d.blamedPlaces()))
@@ -95,41 +95,41 @@ func (d *Debugger) blamedPlaces() (places []string) {
 //
 // Details are the statements that a report would omit. They never displace another path. The first path keeps them
 // if it fits by itself, and the other paths keep them as far as there is room left.
-func abridge(paths []activity.Path, blamed []string) (kept []activity.Path) {
-	samePlace := func(a, b activity.SourceLine) bool { return a.Place() == b.Place() }
-	var shown []activity.Path        // the paths that keep statements, without their details
-	whole := map[int]activity.Path{} // by index in `kept`: the originals of the paths that lost details
+func abridge(paths []grader.Path, blamed []string) (kept []grader.Path) {
+	samePlace := func(a, b grader.SourceLine) bool { return a.Place() == b.Place() }
+	var shown []grader.Path        // the paths that keep statements, without their details
+	whole := map[int]grader.Path{} // by index in `kept`: the originals of the paths that lost details
 	height, titles := 0, 0
 	for _, p := range paths {
 		brief := p
-		brief.Lines = slices.DeleteFunc(slices.Clone(p.Lines), func(l activity.SourceLine) bool {
+		brief.Lines = slices.DeleteFunc(slices.Clone(p.Lines), func(l grader.SourceLine) bool {
 			return l.IsDetail && !slices.Contains(blamed, l.Place())
 		})
-		repeats := slices.ContainsFunc(shown, func(earlier activity.Path) bool {
+		repeats := slices.ContainsFunc(shown, func(earlier grader.Path) bool {
 			return slices.EqualFunc(earlier.Lines, brief.Lines, samePlace)
 		})
 		addsBlamed := slices.ContainsFunc(blamed, func(place string) bool {
-			return p.Shows(place) && !slices.ContainsFunc(shown, func(earlier activity.Path) bool { return earlier.Shows(place) })
+			return p.Shows(place) && !slices.ContainsFunc(shown, func(earlier grader.Path) bool { return earlier.Shows(place) })
 		})
 
 		switch {
-		case kept == nil, addsBlamed, !repeats && height+brief.Height() <= maxPathLines:
+		case kept == nil, addsBlamed, !repeats && height+pathHeight(brief) <= maxPathLines:
 			shown = append(shown, brief)
-			height += brief.Height()
-			if kept != nil || p.Height() > maxPathLines {
+			height += pathHeight(brief)
+			if kept != nil || pathHeight(p) > maxPathLines {
 				whole[len(kept)] = p
 				p = brief
 			}
 			kept = append(kept, p)
 		case titles < maxTitles:
 			titles++
-			kept = append(kept, activity.Path{Count: p.Count, Time: p.Time, Title: p.Title})
+			kept = append(kept, grader.Path{Count: p.Count, Time: p.Time, Title: p.Title})
 		}
 	}
 
 	for i := range kept {
-		if p, ok := whole[i]; ok && height+p.Height()-kept[i].Height() <= maxPathLines {
-			height += p.Height() - kept[i].Height()
+		if p, ok := whole[i]; ok && height+pathHeight(p)-pathHeight(kept[i]) <= maxPathLines {
+			height += pathHeight(p) - pathHeight(kept[i])
 			kept[i] = p
 		}
 	}
@@ -177,7 +177,7 @@ func (d *Debugger) parseNode(arg string) (int, bool) {
 }
 
 // listPaths formats code paths with their statements.
-func (d *Debugger) listPaths(paths []activity.Path) string {
+func (d *Debugger) listPaths(paths []grader.Path) string {
 	if len(paths) == 0 {
 		return "  " + d.formatLine("no statement was recorded in that time", "这段时间里没有记录到语句")
 	}
@@ -207,7 +207,7 @@ func (d *Debugger) listPaths(paths []activity.Path) string {
 }
 
 // listWaits formats a table of the source lines at which a node's goroutines are blocked.
-func (d *Debugger) listWaits(a *activity.Activity) string {
+func (d *Debugger) listWaits(a *grader.Activity) string {
 	if len(a.Waits) == 0 {
 		return ""
 	}
@@ -239,4 +239,15 @@ func formatComment(text string) string {
 // student's program.
 func writeLine(b *strings.Builder, format string, args ...any) {
 	b.WriteString(strings.TrimRight(strings.Map(spaceIfUnprintable, fmt.Sprintf(format, args...)), " ") + "\n")
+}
+
+// pathHeight returns the number of rows that the paths take, without wrapping.
+func pathHeight(paths ...grader.Path) (rows int) {
+	for _, p := range paths {
+		rows += 1 + len(p.Lines)
+		if !p.Sends.IsZero() {
+			rows++
+		}
+	}
+	return rows
 }

@@ -6,28 +6,29 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 )
 
 func TestAbridgeKeepsWhatFits(t *testing.T) {
 	// path returns a path with n statements from the given line on, and one more that is a detail.
-	path := func(first, n int) (p activity.Path) {
+	path := func(first, n int) (p grader.Path) {
 		for i := range n + 1 {
-			p.Lines = append(p.Lines, activity.SourceLine{File: "a.go", Line: first + i, IsDetail: i == n})
+			p.Lines = append(p.Lines, grader.SourceLine{File: "a.go", Line: first + i, IsDetail: i == n})
 		}
 		return p
 	}
 	const long, blamed = maxPathLines, 500
 	for name, c := range map[string]struct {
-		paths []activity.Path
+		paths []grader.Path
 		want  []int // the number of statements in each remaining path
 	}{
-		"the first path is never cut":      {[]activity.Path{path(1, 2*long)}, []int{2 * long}},
-		"a short path follows a long":      {[]activity.Path{path(1, 5), path(10, long), path(90, 3)}, []int{6, 0, 4}},
-		"the same statements, only once":   {[]activity.Path{path(1, 5), path(1, 5)}, []int{6, 0}},
-		"the titles have a limit":          {slices.Repeat([]activity.Path{path(1, 5)}, 20), []int{6, 0, 0, 0}},
-		"details only while there is room": {[]activity.Path{path(1, 5), path(10, long-7)}, []int{6, long - 7}},
-		"a blamed detail stays":            {[]activity.Path{path(1, 5), path(blamed-long, long)}, []int{6, long + 1}},
+		"the first path is never cut":      {[]grader.Path{path(1, 2*long)}, []int{2 * long}},
+		"a short path follows a long":      {[]grader.Path{path(1, 5), path(10, long), path(90, 3)}, []int{6, 0, 4}},
+		"the same statements, only once":   {[]grader.Path{path(1, 5), path(1, 5)}, []int{6, 0}},
+		"the titles have a limit":          {slices.Repeat([]grader.Path{path(1, 5)}, 20), []int{6, 0, 0, 0}},
+		"details only while there is room": {[]grader.Path{path(1, 5), path(10, long-7)}, []int{6, long - 7}},
+		"a blamed detail stays":            {[]grader.Path{path(1, 5), path(blamed-long, long)}, []int{6, long + 1}},
 	} {
 		var got []int
 		for _, p := range abridge(c.paths, []string{"a.go:500"}) {
@@ -45,11 +46,11 @@ func TestPathsNeedTheSource(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rec, err := grader.Reference(lab).RecordOnDemand(t.Context(), grader.Run{Part: "election", Test: "initial", Seed: 1})
+	rec, err := recording.OnDemand(t.Context(), explain.Watch(grader.Reference(lab)), grader.Run{Part: "election", Test: "initial", Seed: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
-	rec.FindLines(t.Context())
+	explain.FindLines(t.Context(), rec)
 
 	for _, command := range []string{"paths", "paths S1"} {
 		if out, _ := New(rec, "en", nil).Do(command); !strings.Contains(out, "needs the source") {

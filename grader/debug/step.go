@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -40,7 +41,7 @@ func (d *Debugger) formatStep() string {
 	b.WriteString(formatWrites(s, details.Writes, len(s.Events)))
 
 	// Without a heading, a change at an unknown moment would seem to follow the events.
-	unordered := formatWrites(s, details.Writes, grader.UnknownMoment)
+	unordered := formatWrites(s, details.Writes, recording.UnknownMoment)
 	if unordered != "" && len(s.Events) > 0 {
 		b.WriteString(d.formatLine("  At some point in this step:", "  在这一步中的某个时刻："))
 	}
@@ -49,7 +50,7 @@ func (d *Debugger) formatStep() string {
 }
 
 // formatWrites lists the writes that come right after the given number of the step's events.
-func formatWrites(s *grader.Step, writes []grader.Write, events int) string {
+func formatWrites(s *recording.Step, writes []recording.Write, events int) string {
 	var changed []string
 	for _, c := range s.Changes {
 		changed = append(changed, c.Field)
@@ -76,13 +77,13 @@ func formatWrites(s *grader.Step, writes []grader.Write, events int) string {
 }
 
 // losesFields reports whether a pointer becomes nil in a step, so that its fields have no values any more.
-func losesFields(s *grader.Step, pointer string) bool {
-	return slices.ContainsFunc(s.Changes, func(c grader.Change) bool {
+func losesFields(s *recording.Step, pointer string) bool {
+	return slices.ContainsFunc(s.Changes, func(c recording.Change) bool {
 		return c.After == "" && strings.HasPrefix(c.Field, pointer+".")
 	})
 }
 
-func (d *Debugger) formatEvent(s *grader.Step, e grader.TimelineEvent) string {
+func (d *Debugger) formatEvent(s *recording.Step, e grader.TimelineEvent) string {
 	what := e.What.In(d.lang)
 	if e.Peer >= 0 {
 		what = i18n.Sprintf("sends %v to %s", "向 %[2]s 发送 %[1]v", e.What, d.nodeName(e.Peer)).In(d.lang)
@@ -96,7 +97,7 @@ func (d *Debugger) formatEvent(s *grader.Step, e grader.TimelineEvent) string {
 var colorCode = regexp.MustCompile(`\x1b\[[\d;]*m`)
 
 // formatOutput returns the lines that a step printed, below a heading.
-func (d *Debugger) formatOutput(step grader.StepTrace) string {
+func (d *Debugger) formatOutput(step recording.StepTrace) string {
 	if step.Output == "" {
 		return ""
 	}

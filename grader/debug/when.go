@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
@@ -70,7 +70,7 @@ func (d *Debugger) formatLastChange(v variable, n int) string {
 
 // assignments returns the statements that assigned to v during step n of the run, the last one first. Steps are
 // numbered from 1.
-func (d *Debugger) assignments(n int, v variable) []grader.Change {
+func (d *Debugger) assignments(n int, v variable) []recording.Change {
 	if d.rec.Steps[n-1].Server != v.server {
 		return nil
 	}

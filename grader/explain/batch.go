@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -15,7 +17,7 @@ import (
 type Batch struct {
 	// Keep is an optional callback that receives the recording of each repeated run, and reports whether it stored the
 	// recording. Once it returns true, it is not called again.
-	Keep func(*grader.TestResult, *grader.Recording) (kept bool, err error)
+	Keep func(*grader.TestResult, *recording.Recording) (kept bool, err error)
 }
 
 // Limits for repeating a run. A larger run could make the process exceed its resource limits, and the submission would
@@ -60,11 +62,11 @@ func (b *Batch) record(ctx context.Context, program *grader.Program, t *grader.T
 		from = math.MaxInt64 // b.Keep still needs a recording, so record the run without variables
 	}
 
-	rec, err := program.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: t.Failure.Seed}, from)
+	rec, err := recording.New(ctx, program, grader.Run{Part: t.Part, Test: t.Name, Seed: t.Failure.Seed}, from)
 	if err != nil {
 		return err
 	}
-	t.Failure.State = rec.FailureState(t.Failure)
+	add(program.Lab(), t.Failure, diagnosis.Findings{Facts: grader.Facts{State: rec.FailureState(t.Failure)}})
 
 	if b.Keep == nil {
 		return nil

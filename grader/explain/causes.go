@@ -12,17 +12,17 @@ import (
 // maxSearchesAlone limits how many failures findCauses examines a second time.
 const maxSearchesAlone = 2
 
-// findCauses adds causes to the failures in res. `search` is grader.FindCauses for the graded program.
+// findCauses adds causes to the failures in res. `search` is FindCauses for the graded program.
 //
 // Only the first failure gets a full search, and the others share the rest of a budget. If the report then prefers one
 // of those, it is examined again on its own. That way, the report names the same cause as its command "More details",
 // which runs that test alone.
 func findCauses(res *grader.Result, isService bool, search func(*grader.Result) error) error {
-	unexamined := map[*grader.Failure]grader.Failure{}
+	unexamined := map[*grader.Failure]bool{}
 	for _, part := range res.Parts {
 		for _, t := range part.Tests {
 			if t.Failure != nil {
-				unexamined[t.Failure] = copyOf(t.Failure)
+				unexamined[t.Failure] = true
 			}
 		}
 	}
@@ -37,9 +37,6 @@ func findCauses(res *grader.Result, isService bool, search func(*grader.Result) 
 	// One trace of a service can use up the budget. If it proved nothing, give the other failures a second budget.
 	best := ranking.FixFirst(res).Failure
 	if rest := unexplained(res, shown); isService && len(rest) > 0 && !best.Cause.IsProven() && !best.Unfinished {
-		for _, t := range rest {
-			*t.Failure = copyOf(new(unexamined[t.Failure]))
-		}
 		delete(unexamined, rest[0].Failure)
 		if err := search(&grader.Result{Parts: []grader.PartResult{{Tests: rest}}}); err != nil {
 			return err
@@ -48,16 +45,14 @@ func findCauses(res *grader.Result, isService bool, search func(*grader.Result) 
 
 	for i := range maxSearchesAlone {
 		shown = ranking.FixFirst(res)
-		if _, ok := unexamined[shown.Failure]; i == 0 && !ok && !isService && lacksLead(shown.Failure) {
+		if i == 0 && !unexamined[shown.Failure] && !isService && lacksLead(shown.Failure) {
 			// The full search found nothing here. Another test may be a better example, but lacked the budget.
-			// Each search instruments the program again, so guess only once.
+			// Each search has a new budget, so guess only once.
 			shown = cmp.Or(soonestWithoutLead(res, unexamined), shown)
 		}
-		original, ok := unexamined[shown.Failure]
-		if !ok {
+		if !unexamined[shown.Failure] {
 			break
 		}
-		*shown.Failure = original
 		delete(unexamined, shown.Failure)
 		if err := search(Alone(shown)); err != nil {
 			return err
@@ -73,7 +68,7 @@ func lacksLead(f *grader.Failure) bool {
 
 // soonestWithoutLead returns the unexamined test without a lead that fails soonest, or nil. Safety violations
 // come first, because their traces most often prove a cause.
-func soonestWithoutLead(res *grader.Result, unexamined map[*grader.Failure]grader.Failure) (best *grader.TestResult) {
+func soonestWithoutLead(res *grader.Result, unexamined map[*grader.Failure]bool) (best *grader.TestResult) {
 	isBetter := func(f, g *grader.Failure) bool {
 		if (f.Kind == check.Safety) != (g.Kind == check.Safety) {
 			return f.Kind == check.Safety
@@ -82,8 +77,7 @@ func soonestWithoutLead(res *grader.Result, unexamined map[*grader.Failure]grade
 	}
 	for _, t := range ranking.FailingTests(res) {
 		f := t.Failure
-		_, ok := unexamined[f]
-		if ok && lacksLead(f) && (best == nil || isBetter(f, best.Failure)) {
+		if unexamined[f] && lacksLead(f) && (best == nil || isBetter(f, best.Failure)) {
 			best = t
 		}
 	}
@@ -103,14 +97,4 @@ func unexplained(res *grader.Result, examined *grader.TestResult) (tests []grade
 	}
 	slices.SortStableFunc(tests, func(a, b grader.TestResult) int { return cmp.Compare(a.Failure.Time, b.Failure.Time) })
 	return tests
-}
-
-// copyOf returns a copy of f that the search for f's cause leaves unchanged.
-func copyOf(f *grader.Failure) grader.Failure {
-	c := *f
-	c.Hints, c.Evidence = slices.Clone(f.Hints), slices.Clone(f.Evidence)
-	if f.Cause != nil {
-		c.Cause = new(*f.Cause)
-	}
-	return c
 }

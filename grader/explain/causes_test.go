@@ -24,7 +24,7 @@ func TestAFruitlessSearchMovesOnToOtherTests(t *testing.T) {
 		{false, "", "first short", "first"},
 	} {
 		failed := func(name string, kind check.Kind, at sim.Time) grader.TestResult {
-			f := &grader.Failure{Kind: kind, Property: name, Time: at}
+			f := &grader.Failure{Violation: grader.Violation{Kind: kind, Property: name, Time: at}}
 			return grader.TestResult{Name: name, Status: grader.Failed, Failure: f}
 		}
 		res := &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{
@@ -56,8 +56,11 @@ func TestAFruitlessSearchMovesOnToOtherTests(t *testing.T) {
 
 // A panic has a line even before the search. That must not lead to a second search for an earlier failure.
 func TestALaterPanicDoesNotTakeTheFirstSearch(t *testing.T) {
-	stall := &grader.Failure{Kind: check.Liveness}
-	panics := &grader.Failure{Kind: check.Fault, Property: string(check.NoPanic), Code: "a.go:1"}
+	stall := &grader.Failure{Violation: grader.Violation{Kind: check.Liveness}}
+	panics := &grader.Failure{
+		Violation: grader.Violation{Kind: check.Fault, Property: string(check.NoPanic)},
+		Facts:     grader.Facts{Code: "a.go:1"},
+	}
 	res := &grader.Result{Parts: []grader.PartResult{
 		{Name: "early", Tests: []grader.TestResult{{Part: "early", Status: grader.Failed, Failure: stall}}},
 		{Name: "late", Tests: []grader.TestResult{{Part: "late", Status: grader.Failed, Failure: panics}}},

@@ -13,14 +13,16 @@ import (
 	"context"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 )
 
 // Options selects the explanations that the function Failures adds. All options except Causes apply only to the
 // failure that the student should fix first.
 type Options struct {
 	// Causes adds a cause to each failure and to each remark that costs no points (advice). The cause is the first
-	// incorrect step of a server, with its source lines. A result of grader.Replay already contains causes.
+	// incorrect step of a server, with its source lines. A result of Replay already contains causes.
 	Causes bool
 	// Vet, if not nil, supplies the findings of the static checks. A finding that matches the failure is added as
 	// evidence.
@@ -49,15 +51,16 @@ type Options struct {
 
 // Failures adds explanations to the failures in res, which is the result of grading the program p.
 func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
-	isService := p.Lab().Service.Model != ""
 	if o.Causes {
-		search := func(tests *grader.Result) error { return grader.FindCauses(ctx, p, tests) }
-		if err := findCauses(res, isService, search); err != nil {
+		s := newSearch(p)
+		err := findCauses(res, isService(p), func(tests *grader.Result) error { return s.findCauses(ctx, tests) })
+		s.close()
+		if err != nil {
 			return err
 		}
 	}
 	if o.Causes && o.Batch != nil {
-		if err := grader.FindLatentCauses(ctx, p, res); err != nil {
+		if err := FindLatentCauses(ctx, p, res); err != nil {
 			return err
 		}
 	}
@@ -74,33 +77,42 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 	}
 
 	// A lab that shows no hints gets no extra evidence either.
-	if p.Lab().Lab.Hints != 0 {
+	if lab := p.Lab(); lab.Hints != 0 {
+		var found diagnosis.Findings
 		switch {
-		case isService && o.Batch != nil:
-			suggestComparison(res)
-		case isService && stoppedEarly(res) && IsRunaway(p.Lab(), t):
+		case !isService(p):
+		case o.Batch != nil:
+			suggestComparison(lab, res)
+		case stoppedEarly(res) && IsRunaway(lab, t):
 			// The comparison would take as long as the stalled tests together. Running this test alone still makes it.
-			suggestComparison(res)
-		case isService:
-			compareRafts(ctx, t, o)
+			suggestComparison(lab, res)
+		default:
+			found.Note(compareRafts(ctx, t, o))
 		}
-		addMatchingFinding(f, o.Vet)
+		found.Note(matchingFinding(f, o.Vet))
+		add(lab, f, found)
 	}
 
+	var facts grader.Facts
 	switch {
 	case !o.wantsVariables(f):
 	case o.Batch != nil:
 		err = o.Batch.addVariables(ctx, p, res)
 	case o.SamplesVariables:
-		f.State, err = grader.SampleState(ctx, p, t)
+		facts.State, err = recording.SampleState(ctx, p, t)
 	default:
-		f.State, err = grader.FindState(ctx, p, t)
+		facts.State, err = recording.FindState(ctx, p, t)
 	}
-
 	if err == nil && o.PointOfNoReturn {
-		f.PointOfNoReturn, err = findPointOfNoReturn(ctx, p, t, o)
+		facts.PointOfNoReturn, err = findPointOfNoReturn(ctx, p, t, o)
 	}
+	add(p.Lab(), f, diagnosis.Findings{Facts: facts})
 	return cmp.Or(err, ctx.Err())
+}
+
+// add adds findings to a failure.
+func add(lab *grader.Lab, f *grader.Failure, found diagnosis.Findings) {
+	*f = diagnosis.Choose(lab, *f, found)
 }
 
 // wantsVariables reports whether to find the variables of f.

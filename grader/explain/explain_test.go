@@ -20,7 +20,7 @@ func TestVariablesAreWantedOnlyIfShown(t *testing.T) {
 		{"unwritten code with --state", true, report.Options{State: true}, true},
 		{"unwritten code with -v", true, report.Options{Verbose: true}, true},
 	} {
-		f := &grader.Failure{Unfinished: c.unfinished}
+		f := &grader.Failure{Explanation: grader.Explanation{Unfinished: c.unfinished}}
 		res := &grader.Result{Status: grader.Failed, Parts: []grader.PartResult{{Tests: []grader.TestResult{
 			{Name: "a", Status: grader.Failed, Failure: f}, {Name: "b", Status: grader.Passed},
 		}}}}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -13,7 +14,7 @@ import (
 // unchanged and in the order of the simulation, so it may contain control characters. If it exceeds `limit` bytes,
 // LastOutput returns the last lines, and the number of earlier lines that are missing.
 func LastOutput(ctx context.Context, p *grader.Program, r grader.Run, limit int) (text string, omittedLines int, err error) {
-	rec, err := p.Record(ctx, r, sim.Never)
+	rec, err := recording.New(ctx, p, r, sim.Never)
 	if err != nil {
 		return "", 0, err
 	}

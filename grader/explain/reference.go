@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/ranking"
 	"github.com/raftlab/raftlab/internal/check"
@@ -22,24 +23,24 @@ const (
 	maxReferenceFuel  = 40_000_000
 )
 
-// compareRafts repeats a failed test with the student's service on the reference Raft, and adds a sentence about the
-// outcome to the failure's evidence. It adds nothing if the service cannot be built that way.
-func compareRafts(ctx context.Context, t *grader.TestResult, o Options) {
+// compareRafts repeats a failed test with the student's service on the reference Raft, and returns a note about the
+// outcome. The note is empty if the service cannot be built that way.
+func compareRafts(ctx context.Context, t *grader.TestResult, o Options) (none diagnosis.Note) {
 	if o.OnReference == nil || !mayBeRaftOrService(t.Failure) {
-		return
+		return none
 	}
 	if opening.Place(t.Failure) != "" && !pointsToRaft(t) {
-		return // the report already sends the student to a line of the service, and neither outcome would change that
+		return none // the report already sends the student to a line of the service, and neither outcome would change that
 	}
 
 	p, err := o.OnReference()
 	if err != nil {
-		return
+		return none
 	}
 	defer p.Close()
 	p, err = o.withSavedLab(p)
 	if err != nil {
-		return
+		return none
 	}
 
 	passed := 0
@@ -47,57 +48,56 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) {
 		seed := t.Failure.Seed + uint64(passed)
 		out, err := p.Run(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: seed})
 		if err != nil || out.Run.Status == grader.NotGraded {
-			return
+			return none
 		}
 		if out.Failure != nil {
-			noteFailureOnReference(t, out.Failure)
-			return
+			return noteFailureOnReference(t, out.Failure)
 		}
 		fuel += out.Run.Fuel
 	}
-	notePassOnReference(t, passed)
+	return notePassOnReference(t, passed)
 }
 
 // noteFailureOnReference sends the student to the service, unless the failing run itself shows where to look. A
 // failure of another check may come from a second bug, so it tells nothing about this one.
-func noteFailureOnReference(t *grader.TestResult, onReference *grader.Failure) {
+func noteFailureOnReference(t *grader.TestResult, onReference *grader.Failure) diagnosis.Note {
 	f := t.Failure
 	isOtherCheck := ranking.FailedCheck(f) != ranking.FailedCheck(onReference)
 	if isOtherCheck || f.Cause.IsProven() || f.Kind == check.Fault || raftBrokeRule(t) {
-		return
+		return diagnosis.Note{}
 	}
 
 	note := i18n.Sprintf(
 		"This test also fails on the reference Raft (%s), so check the service first.",
 		"在参考 Raft 上，你的服务也没有通过这个测试（%s），所以请先检查服务。", onReference.Property)
 	// As the first piece of evidence, the note also replaces a weaker observation in a short report.
-	f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, note)
-	f.KeyEvidence = append(slices.Clip(f.KeyEvidence), note)
+	return diagnosis.Note{Text: note, IsFirst: true, IsKey: true}
 }
 
 // notePassOnReference sends the student to Raft if the failing run points there too. The note is key evidence, so that
 // the student reads it before any line of the service.
 //
 // The passes alone prove nothing: the reference Raft has different timing, so a service's rare bug may not show.
-func notePassOnReference(t *grader.TestResult, runs int) {
-	if pointsToRaft(t) {
-		addKeyEvidence(t.Failure, i18n.Sprintf(
-			"On the reference Raft, your service passes this test in %d of %[1]d runs, so check your Raft first.",
-			"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", runs))
+func notePassOnReference(t *grader.TestResult, runs int) diagnosis.Note {
+	if !pointsToRaft(t) {
+		return diagnosis.Note{}
 	}
+	return diagnosis.Note{IsKey: true, Text: i18n.Sprintf(
+		"On the reference Raft, your service passes this test in %d of %[1]d runs, so check your Raft first.",
+		"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", runs)}
 }
 
 // suggestComparison tells how to test the service alone, in each failure that quotes code. It replaces compareRafts in a
 // batch, where a second build could exceed a submission's resource limits, and so cost it the verdict. It also does
 // after a busy stall has stopped the grading.
-func suggestComparison(res *grader.Result) {
+func suggestComparison(lab *grader.Lab, res *grader.Result) {
 	if res.Raft.IsReference() {
 		return
 	}
 	for _, part := range res.Parts {
 		for _, t := range part.Tests {
 			if f := t.Failure; f != nil && mayBeRaftOrService(f) && (opening.Focus(f, nil) != "" || f.KeyHistory != nil) {
-				addKeyEvidence(f, comparisonAdvice(&t))
+				add(lab, f, diagnosis.Findings{Notes: []diagnosis.Note{{Text: comparisonAdvice(&t), IsKey: true}}})
 			}
 		}
 	}
@@ -109,11 +109,6 @@ func comparisonAdvice(t *grader.TestResult) i18n.Text {
 		return i18n.New("The mistake may be in your Raft. ", "错误可能在你的 Raft 中。").Add(advice)
 	}
 	return advice
-}
-
-func addKeyEvidence(f *grader.Failure, note i18n.Text) {
-	f.Evidence = append(slices.Clip(f.Evidence), note)
-	f.KeyEvidence = append(slices.Clip(f.KeyEvidence), note)
 }
 
 // pointsToRaft reports whether the failing run has any evidence against the student's Raft.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
 func TestBatchSuggestsTheReferenceRaft(t *testing.T) {
@@ -22,10 +23,13 @@ func TestBatchSuggestsTheReferenceRaft(t *testing.T) {
 		{"the reference Raft", grader.ReferenceRaft, 3, "kv/server.go:7", 0},
 		{"no Raft", "", 1, "kv/server.go:7", 0},
 	} {
-		f := &grader.Failure{Property: string(check.NoPanic), Servers: c.servers, Code: c.code}
+		f := &grader.Failure{
+			Violation: grader.Violation{Property: string(check.NoPanic), Servers: c.servers},
+			Facts:     grader.Facts{Code: c.code},
+		}
 		res := Alone(&grader.TestResult{Failure: f})
 		res.Raft = c.raft
-		suggestComparison(res)
+		suggestComparison(&grader.Lab{Lab: new(script.Lab)}, res)
 		if len(f.KeyEvidence) != c.notes {
 			t.Errorf("%s: got %v, want %d notes", c.name, f.KeyEvidence, c.notes)
 		}
@@ -39,14 +43,32 @@ func TestRaftIsNamedOnlyWithEvidence(t *testing.T) {
 		failure grader.Failure
 		want    bool
 	}{
-		{"Raft delivers nothing", grader.Failure{Cause: &grader.Cause{Rule: "raft-silent"}}, true},
-		{"Raft delivers other commands", grader.Failure{Cause: &grader.Cause{Rule: "commands-differ"}}, true},
-		{"a panic in Raft", grader.Failure{Property: panics, Code: "src/raft1/log.go:7"}, true},
-		{"a panic in the service", grader.Failure{Property: panics, Code: "src/kvraft1/server.go:7"}, false},
-		{"a stall in Raft", grader.Failure{Property: string(check.ClientProgress), Code: "src/raft1/log.go:7"}, true},
-		{"a busy service, stopped in Raft", grader.Failure{Property: string(check.Work), Code: "src/raft1/log.go:7"}, false},
-		{"a handler's mistake", grader.Failure{Cause: &grader.Cause{Rule: "not-awaited"}}, false},
-		{"a stall without a cause", grader.Failure{Property: string(check.ClientProgress)}, false},
+		{"Raft delivers nothing", grader.Failure{
+			Explanation: grader.Explanation{Cause: &grader.Cause{Rule: "raft-silent"}},
+		}, true},
+		{"Raft delivers other commands", grader.Failure{
+			Explanation: grader.Explanation{Cause: &grader.Cause{Rule: "commands-differ"}},
+		}, true},
+		{"a panic in Raft", grader.Failure{
+			Violation: grader.Violation{Property: panics},
+			Facts:     grader.Facts{Code: "src/raft1/log.go:7"},
+		}, true},
+		{"a panic in the service", grader.Failure{
+			Violation: grader.Violation{Property: panics},
+			Facts:     grader.Facts{Code: "src/kvraft1/server.go:7"},
+		}, false},
+		{"a stall in Raft", grader.Failure{
+			Violation: grader.Violation{Property: string(check.ClientProgress)},
+			Facts:     grader.Facts{Code: "src/raft1/log.go:7"},
+		}, true},
+		{"a busy service, stopped in Raft", grader.Failure{
+			Violation: grader.Violation{Property: string(check.Work)},
+			Facts:     grader.Facts{Code: "src/raft1/log.go:7"},
+		}, false},
+		{"a handler's mistake", grader.Failure{
+			Explanation: grader.Explanation{Cause: &grader.Cause{Rule: "not-awaited"}},
+		}, false},
+		{"a stall without a cause", grader.Failure{Violation: grader.Violation{Property: string(check.ClientProgress)}}, false},
 	} {
 		result := &grader.TestResult{Failure: &c.failure}
 		notePassOnReference(result, 3)
@@ -60,8 +82,11 @@ func TestRaftIsNamedOnlyWithEvidence(t *testing.T) {
 }
 
 func TestOnlyTheSameFailureOnTheReferenceRaftPointsToTheService(t *testing.T) {
-	slow := grader.Failure{Property: string(check.ClientProgress)}
-	stuck := grader.Failure{Property: string(check.ClientProgress), StuckOperation: 1}
+	slow := grader.Failure{Violation: grader.Violation{Property: string(check.ClientProgress)}}
+	stuck := grader.Failure{
+		Violation: grader.Violation{Property: string(check.ClientProgress)},
+		Facts:     grader.Facts{StuckOperation: 1},
+	}
 	for onReference, want := range map[*grader.Failure]int{&slow: 1, &stuck: 0} {
 		result := &grader.TestResult{Failure: new(slow)}
 		noteFailureOnReference(result, onReference)
@@ -78,7 +103,10 @@ func TestAPlaceInTheServiceNeedsNoComparison(t *testing.T) {
 			isBuilt = true
 			return nil, errors.ErrUnsupported
 		}
-		f := &grader.Failure{Property: string(check.ClientProgress), Servers: 3, Code: place}
+		f := &grader.Failure{
+			Violation: grader.Violation{Property: string(check.ClientProgress), Servers: 3},
+			Facts:     grader.Facts{Code: place},
+		}
 		compareRafts(t.Context(), &grader.TestResult{Failure: f}, Options{OnReference: build})
 		if isBuilt != want {
 			t.Errorf("with the place %q, building on the reference Raft is %t, want %t", place, isBuilt, want)

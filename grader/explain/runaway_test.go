@@ -23,7 +23,10 @@ func TestAStoppedGradingRepeatsNoRunawayOnTheReference(t *testing.T) {
 		{"an idle stall in a stopped grading", 10_000_000, grader.Skipped, true},
 		{"a busy stall in a whole grading", 100_000_000, grader.Passed, true},
 	} {
-		f := &grader.Failure{Property: string(check.ClientProgress), Seed: 1, Servers: 3, KeyHistory: new(grader.KeyHistory)}
+		f := &grader.Failure{
+			Violation: grader.Violation{Property: string(check.ClientProgress), Seed: 1, Servers: 3},
+			Facts:     grader.Facts{KeyHistory: new(grader.KeyHistory)},
+		}
 		res := &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{
 			{Part: "snapshots", Name: "install", Status: grader.Failed, Failure: f, Runs: []grader.RunResult{{Seed: 1, Fuel: c.fuel}}},
 			{Part: "snapshots", Name: "size", Status: c.rest},

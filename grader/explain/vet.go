@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -50,15 +51,15 @@ func FindingsWithGo(lab *grader.Lab, src submission.Source, root, version string
 	})
 }
 
-// addMatchingFinding looks for a vet finding that may explain the failure f, and puts the first match at the front of
-// f.Evidence. If the failure has a known cause, the finding must be near one of the cause's source lines.
-func addMatchingFinding(f *grader.Failure, findings Findings) {
+// matchingFinding returns a note with the first finding of vet that may explain the failure f, or an empty note.
+// If the failure has a known cause, the finding must be near one of the cause's source lines.
+func matchingFinding(f *grader.Failure, findings Findings) (note diagnosis.Note) {
 	checks := checksByProperty[f.Property]
 	if f.Cause != nil {
-		checks = f.Cause.VetChecks()
+		checks = diagnosis.VetChecks(f.Cause)
 	}
 	if findings == nil || checks == nil || f.Unfinished {
-		return
+		return note
 	}
 
 	// Vet analyzes untrusted code, and may panic on it. Recover, so that the student still gets a verdict. In our own
@@ -68,21 +69,18 @@ func addMatchingFinding(f *grader.Failure, findings Findings) {
 			return
 		}
 		if err := recover(); err != nil {
-			note := i18n.Sprintf("grade vet could not finish, because of a bug in grade (%v).",
-				"由于 grade 自身的缺陷，grade vet 未能完成（%v）。", err)
-			f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, note)
+			note = diagnosis.Note{IsFirst: true, Text: i18n.Sprintf("grade vet could not finish, because of a bug in grade (%v).",
+				"由于 grade 自身的缺陷，grade vet 未能完成（%v）。", err)}
 		}
 	}()
 
 	for _, found := range findings() {
 		if slices.Contains(checks, found.Check) && (f.Cause == nil || isNearCause(f.Cause, found)) {
-			evidence := i18n.Sprintf("grade vet, %s:%d: %v", "grade vet 发现，%s:%d：%v",
-				found.File, found.Line, found.Message)
-			f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, evidence)
-			f.EvidenceWithLines = append(slices.Clip(f.EvidenceWithLines), evidence)
-			return
+			return diagnosis.Note{IsFirst: true, HasLine: true, Text: i18n.Sprintf("grade vet, %s:%d: %v", "grade vet 发现，%s:%d：%v",
+				found.File, found.Line, found.Message)}
 		}
 	}
+	return note
 }
 
 func isNearCause(c *grader.Cause, found vet.Finding) bool {

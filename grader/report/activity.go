@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/ranking"
 	"github.com/raftlab/raftlab/internal/check"
@@ -112,7 +111,7 @@ func chooseNodeToInspect(f *grader.Failure) int {
 			suspects = append(suspects, a.Node)
 		}
 	}
-	isOnPeer := func(l diagnosis.Line) bool { return l.Server == first.Peer }
+	isOnPeer := func(l grader.CauseLine) bool { return l.Server == first.Peer }
 	if f.Cause != nil && slices.ContainsFunc(f.Cause.Lines, isOnPeer) {
 		suspects = append(suspects, first.Peer)
 	}

@@ -7,8 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/activity"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -21,11 +20,11 @@ func TestAStallQuotesAtMost16Lines(t *testing.T) {
 	for lines, quoted := range map[int]int{10: 10, 50: 16} {
 		res := sampleResult()
 		f := report.FixFirst(res).Failure
-		line := activity.SourceLine{File: "raft/a.go", Line: 1, Text: "if stuck {\x1b[2J"}
+		line := grader.SourceLine{File: "raft/a.go", Line: 1, Text: "if stuck {\x1b[2J"}
 		f.Cause = &grader.Cause{Kind: "stall"}
 		f.Activity = []grader.Activity{{
 			Node: 2, Peer: -1, MorePaths: 1,
-			Paths: []activity.Path{{Count: 9, Lines: slices.Repeat([]activity.SourceLine{line}, lines)}},
+			Paths: []grader.Path{{Count: 9, Lines: slices.Repeat([]grader.SourceLine{line}, lines)}},
 		}}
 
 		out := renderUnwrapped(report.Options{}, res)
@@ -42,10 +41,10 @@ func TestAStallQuotesAtMost16Lines(t *testing.T) {
 }
 
 // pathThrough returns a path through the lines from `first` to `last` of a function.
-func pathThrough(function string, first, last int) activity.Path {
-	p := activity.Path{Count: 9, Title: i18n.Verbatim("It ran " + function + ".")}
+func pathThrough(function string, first, last int) grader.Path {
+	p := grader.Path{Count: 9, Title: i18n.Verbatim("It ran " + function + ".")}
 	for n := first; n <= last; n++ {
-		p.Lines = append(p.Lines, activity.SourceLine{File: "raft/a.go", Line: n, Function: function, Text: "step()"})
+		p.Lines = append(p.Lines, grader.SourceLine{File: "raft/a.go", Line: n, Function: function, Text: "step()"})
 	}
 	return p
 }
@@ -66,12 +65,12 @@ func TestAPathIsGroupedByFunction(t *testing.T) {
 	path.Lines[1].Function = "lead"
 	res := withTests(7, 7)
 	failed := report.FixFirst(res)
-	failed.Failure.Cause.Paths = []activity.Path{path}
+	failed.Failure.Cause.Paths = []grader.Path{path}
 
 	checkShortReport(t, res)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `args.SecondValue=2`)
 
-	*failed = *failed.WithoutLines()
+	*failed = *redact.Lines(failed)
 	checkReport(t, exported(failed)+string(res.JSON()), `!step\(|It ran`)
 }
 
@@ -79,10 +78,10 @@ func TestAStallShowsBothSidesOnce(t *testing.T) {
 	res := withTests(7, 7)
 	res.Parts[0].Tests[1].Failure.Cause = nil
 	f := report.FixFirst(res).Failure
-	f.Cause.Kind, f.Cause.Paths = "stall", []activity.Path{pathThrough("send", 6, 21)}
+	f.Cause.Kind, f.Cause.Paths = "stall", []grader.Path{pathThrough("send", 6, 21)}
 	f.Activity = []grader.Activity{
-		{Node: 0, Paths: []activity.Path{pathThrough("send", 5, 21)}},
-		{Node: 1, Paths: []activity.Path{pathThrough("refuse", 30, 45)}},
+		{Node: 0, Paths: []grader.Path{pathThrough("send", 5, 21)}},
+		{Node: 1, Paths: []grader.Path{pathThrough("refuse", 30, 45)}},
 	}
 
 	out := renderUnwrapped(report.Options{}, res)
@@ -113,7 +112,7 @@ func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 	for variable, question := range map[string]string{"saved.term": "when S1.saved.term", `x"; date; "$.term`: "paths", "": "paths"} {
 		res := sampleResult()
 		report.FixFirst(res).Failure.Cause = &grader.Cause{
-			Server: 1, Variable: variable, Lines: []diagnosis.Line{{File: "raft/a.go", Line: 1}},
+			Server: 1, Variable: variable, Lines: []grader.CauseLine{{File: "raft/a.go", Line: 1}},
 		}
 
 		out := renderDetails(res)
@@ -137,7 +136,7 @@ func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
 }
 
 func TestNextCommandAddsToTheReport(t *testing.T) {
-	paths := []activity.Path{{Count: 9, Lines: []activity.SourceLine{{File: "raft/a.go", Line: 1, Text: "if stuck {"}}}}
+	paths := []grader.Path{{Count: 9, Lines: []grader.SourceLine{{File: "raft/a.go", Line: 1, Text: "if stuck {"}}}}
 	const client = 3
 	for name, c := range map[string]struct {
 		activity []grader.Activity
@@ -178,7 +177,7 @@ func TestNextCommandWorksInEveryShell(t *testing.T) {
 	portable := regexp.MustCompile(`(?m)^  Next: grade debug --do "[\w. ]+" --run [\w/]+ --seed \d+ --seeds 1$`)
 	res := sampleResult()
 	failed := report.FixFirst(res)
-	failed.Failure.Cause = &grader.Cause{Server: 1, Variable: "votedFor", Lines: []diagnosis.Line{{File: "a.go", Line: 1}}}
+	failed.Failure.Cause = &grader.Cause{Server: 1, Variable: "votedFor", Lines: []grader.CauseLine{{File: "a.go", Line: 1}}}
 
 	var out strings.Builder
 	report.New(&out, report.Options{Width: 60}).Failure(failed)
@@ -194,8 +193,8 @@ func TestSummaryHasWaitsWhateverTheCause(t *testing.T) {
 			f := report.FixFirst(res).Failure
 			f.Property = property
 			f.Cause = cause
-			locks := activity.Wait{Count: 3, Function: "ticker", At: activity.SourceLine{Text: "rf.mu.Lock()"}}
-			f.Activity = []grader.Activity{{Node: 2, Peer: -1, Waits: []activity.Wait{locks}}}
+			locks := grader.Wait{Count: 3, Function: "ticker", At: grader.SourceLine{Text: "rf.mu.Lock()"}}
+			f.Activity = []grader.Activity{{Node: 2, Peer: -1, Waits: []grader.Wait{locks}}}
 
 			if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "3× ticker") {
 				t.Errorf("%s, %+v: want the waits in:\n%s", property, cause, out)
@@ -211,7 +210,7 @@ func TestTheDefaultReportDropsTheLeastRelevantLines(t *testing.T) {
 	}
 	path.Lines[13].Function, path.Lines[13].Text = "lastIndex", "if len(rf.log) == 0 {"
 	res := withTests(20, 20)
-	report.FixFirst(res).Failure.Cause.Paths = []activity.Path{path}
+	report.FixFirst(res).Failure.Cause.Paths = []grader.Path{path}
 
 	checkReport(t, renderUnwrapped(report.Options{}, res), ` 15 │`, `! 2 │`, `!in lastIndex`,
 		`in commit \(also ran: 1-3, lastIndex\)`)
@@ -225,11 +224,11 @@ func TestAStallShowsThePeerOfACauseWithTwoPaths(t *testing.T) {
 	f.Cause.Kind = "stall"
 	f.Cause.Lines = f.Cause.Lines[:2]
 	f.Cause.Lines[1].Line = 12
-	f.Cause.Paths = []activity.Path{pathThrough("send", 5, 7), pathThrough("retry", 10, 12)}
+	f.Cause.Paths = []grader.Path{pathThrough("send", 5, 7), pathThrough("retry", 10, 12)}
 
 	peer := pathThrough("refuse", 30, 33)
 	peer.Lines[0].Function, peer.Lines[0].Text = "lastIndex", "return n"
-	f.Activity = []grader.Activity{{Node: 1, Paths: []activity.Path{peer}}}
+	f.Activity = []grader.Activity{{Node: 1, Paths: []grader.Path{peer}}}
 	checkReport(t, renderUnwrapped(report.Options{}, res), `On server 1.* in refuse \(also ran: lastIndex\)`, `!in lastIndex`)
 }
 
@@ -240,7 +239,7 @@ func TestTheMarkOfACutTakesNoRow(t *testing.T) {
 	}
 	res := withTests(7, 7)
 	failed := report.FixFirst(res)
-	failed.Failure.Cause.Paths = []activity.Path{path}
+	failed.Failure.Cause.Paths = []grader.Path{path}
 
 	for columns, want := range map[int]string{
 		80: "(also ran: persist, resetElectionTimer, lastIndex)",
@@ -250,14 +249,14 @@ func TestTheMarkOfACutTakesNoRow(t *testing.T) {
 		checkReport(t, string(render(report.Options{Width: columns}, res)), regexp.QuoteMeta("in commit "+want+"\n"))
 	}
 
-	*failed = *failed.WithoutLines()
+	*failed = *redact.Lines(failed)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, onlyFirstFailure(res)), `!resetElectionTimer`)
 }
 
 func TestAGuessAndAPanicHaveDifferentMarks(t *testing.T) {
 	res := withTests(7, 7)
 	f := report.FixFirst(res).Failure
-	f.Cause.Paths = []activity.Path{pathThrough("commit", 5, 9)}
+	f.Cause.Paths = []grader.Path{pathThrough("commit", 5, 9)}
 	f.Property, f.Code = "No Panic", "raft/a.go:9"
 
 	g := golden.NewTranscript(t)

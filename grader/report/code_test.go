@@ -14,9 +14,9 @@ func TestOnlyAPanicProvesTheLineAtWhichAServerStopped(t *testing.T) {
 	g := golden.NewTranscript(t)
 	source := fstest.MapFS{"a.go": {Data: []byte("stop()")}}
 	for _, f := range []grader.Failure{
-		{Property: string(check.NoPanic), Code: "a.go:1"},
-		{Property: string(check.NoDeadlock), Code: "a.go:1"},
-		{Property: string(check.NoDeadlock), Code: "missing.go:1"},
+		{Violation: grader.Violation{Property: string(check.NoPanic)}, Facts: grader.Facts{Code: "a.go:1"}},
+		{Violation: grader.Violation{Property: string(check.NoDeadlock)}, Facts: grader.Facts{Code: "a.go:1"}},
+		{Violation: grader.Violation{Property: string(check.NoDeadlock)}, Facts: grader.Facts{Code: "missing.go:1"}},
 	} {
 		var b strings.Builder
 		New(&b, Options{Lang: "en", Width: 100, Code: source}).writeCode(&f, nil)

@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/activity"
-	"github.com/raftlab/raftlab/grader/explain/keyhistory"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -75,8 +73,8 @@ func TestClosingBlock(t *testing.T) {
 		{"one test without a lead", []int{0}, nil},
 		{"no place", []int{0, 0}, nil},
 		{"only blocked goroutines", []int{0}, func(res *grader.Result) {
-			wait := activity.Wait{Count: 1, At: activity.SourceLine{File: "raft/a.go", Line: 5, Text: "<-done"}}
-			first(res).Activity = []grader.Activity{{Peer: -1, Waits: []activity.Wait{wait}}}
+			wait := grader.Wait{Count: 1, At: grader.SourceLine{File: "raft/a.go", Line: 5, Text: "<-done"}}
+			first(res).Activity = []grader.Activity{{Peer: -1, Waits: []grader.Wait{wait}}}
 		}},
 		{"message with a remedy", []int{0, 0}, func(res *grader.Result) {
 			first(res).Message = i18n.Verbatim(`in group 101, server 8 misused the lab's framework: there is no RPC method ` +
@@ -174,7 +172,7 @@ func withMarkedLine() *grader.Result {
 	for i := range path.Lines {
 		path.Lines[i].File = "raft/a.go"
 	}
-	res.Parts[0].Tests[0].Failure.Cause.Paths = []activity.Path{path}
+	res.Parts[0].Tests[0].Failure.Cause.Paths = []grader.Path{path}
 	return res
 }
 
@@ -190,7 +188,7 @@ func TestAStalledServiceWithoutACauseHasNoCodeAndNoPlace(t *testing.T) {
 	for _, o := range []report.Options{{}, {Verbose: true}} {
 		res := withTests(0, 0)
 		f := res.Parts[0].Tests[0].Failure
-		paths := []activity.Path{pathThrough("send", 5, 6), pathThrough("retry", 41, 42)}
+		paths := []grader.Path{pathThrough("send", 5, 6), pathThrough("retry", 41, 42)}
 		f.Servers, f.Activity = 3, []grader.Activity{{Node: 3, Peer: -1, Paths: paths}}
 		out := renderResultForTerminal(o, res)
 		checkReport(t, oneLine(out), `failed: symptom 0`, `!in retry`, `!in send`, `!▶ +\d+ │`)
@@ -201,8 +199,8 @@ func TestAStalledServiceWithoutACauseHasNoCodeAndNoPlace(t *testing.T) {
 func TestTheCodeOfAHistoryComesAfterItsRows(t *testing.T) {
 	for _, o := range []report.Options{{Hints: 1}, {Hints: 1, Verbose: true}} {
 		res := withTests(0, 0)
-		line := keyhistory.Line{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
-		rows := []keyhistory.Row{{Lines: []keyhistory.Line{line}}, {What: i18n.Verbatim("a later row")}}
+		line := grader.KeyLine{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
+		rows := []grader.KeyRow{{Lines: []grader.KeyLine{line}}, {What: i18n.Verbatim("a later row")}}
 		res.Parts[0].Tests[0].Failure.KeyHistory = &grader.KeyHistory{Rows: rows}
 		checkReport(t, oneLine(renderResultForTerminal(o, res)),
 			`a later row .* 7 │ if ok { part0/test0 .* symptom 0 .* Hint 1`, `!if ok.*if ok`)

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 )
 
 // raftRPC matches the name of one of Raft's RPCs, such as Raft.AppendEntries, in English and Chinese texts alike.
@@ -36,7 +35,7 @@ func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 
 	f.Activity = slices.Clone(f.Activity)
 	for i, a := range f.Activity {
-		f.Activity[i].Waits = diagnosis.RelevantWaits(a)
+		f.Activity[i].Waits = a.RelevantWaits()
 	}
 	return f
 }

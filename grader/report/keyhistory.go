@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/keyhistory"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -65,7 +64,7 @@ func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 }
 
 // writeHistoryRow writes an event, followed by the function of the code that isn't quoted.
-func (r *Report) writeHistoryRow(row keyhistory.Row, timeWidth, whoWidth int, withPlaces bool) {
+func (r *Report) writeHistoryRow(row grader.KeyRow, timeWidth, whoWidth int, withPlaces bool) {
 	mark, style := " ", r.style.plain
 	if !row.Mark.IsZero() {
 		mark, style = r.style.bad(r.glyph.mark), r.style.bold

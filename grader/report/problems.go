@@ -107,7 +107,7 @@ func (r *Report) commandFor(p ranking.Problem) string {
 	}
 
 	// Options.Replay reads the run from a Failure.
-	t := &grader.TestResult{Failure: &grader.Failure{Seed: p.Advice.Seed}}
+	t := &grader.TestResult{Failure: &grader.Failure{Violation: grader.Violation{Seed: p.Advice.Seed}}}
 	t.Part, t.Name, _ = strings.Cut(p.Advice.Test, "/")
 	return r.replayCommand(t)
 }

@@ -244,7 +244,7 @@ func TestARowNamesOnlyAProvenMistake(t *testing.T) {
 	for _, kind := range []string{"wrong", "unrelated"} {
 		res := withTests(7, 7)
 		for _, test := range res.Parts[0].Tests {
-			test.Failure.Cause.Kind, test.Failure.Cause.Rule = kind, "term-falls"
+			test.Failure.Cause.Kind, test.Failure.Cause.Rule = grader.CauseKind(kind), "term-falls"
 		}
 		g.Add(kind, shortReport(res))
 	}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/racedetector"
 	"github.com/raftlab/raftlab/grader/explain/ranking"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/racedetector"
 )
 
 // Unless a report is verbose, it shortens its lists to these lengths.

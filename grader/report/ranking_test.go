@@ -37,7 +37,7 @@ func withTraits(tests ...string) *grader.Result {
 			case "later":
 				t.Part = "later"
 			default:
-				f.Cause.Kind, f.Unfinished = trait, trait == "unwritten"
+				f.Cause.Kind, f.Unfinished = grader.CauseKind(trait), trait == "unwritten"
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/explain/shards"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
@@ -27,12 +28,12 @@ type ReplayPage struct {
 	Trace []byte // the contents of the trace file
 	// Variables contains the servers' variables during the run. The field is nil if only the trace is available,
 	// because the program must run again to read its variables.
-	Variables *grader.Variables
+	Variables *recording.Variables
 	// Again is the command that repeats the run. Hints is the number of hints to show.
 	Again string
 	Hints int
 	// Questions are interview questions about the run, for an examiner. They are shown with their answers.
-	Questions []grader.Question
+	Questions []recording.Question
 }
 
 // decodedBudget limits how many bytes of messages, saved state and commands are decoded for one trace. The newest data
@@ -72,9 +73,9 @@ type runInfo struct {
 	MoreHints int              `json:"moreHints,omitempty"`
 	Again     string           `json:"again,omitempty"` // the command that repeats the run
 
-	Sources   map[string]string `json:"sources"` // the source code of the test, by file name
-	Variables *grader.Variables `json:"variables,omitempty"`
-	Questions []grader.Question `json:"questions,omitempty"`
+	Sources   map[string]string    `json:"sources"` // the source code of the test, by file name
+	Variables *recording.Variables `json:"variables,omitempty"`
+	Questions []recording.Question `json:"questions,omitempty"`
 	*Decoded
 }
 

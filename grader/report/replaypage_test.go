@@ -69,11 +69,16 @@ func samplePage(t *testing.T) *ReplayPage {
 		Lang: "zh", Lab: lab, Trace: b.Bytes(), Again: "grade --run a/b", Hints: 1,
 		Run: &grader.RunResult{Seed: 4, Status: grader.Failed, Hash: rec.Hash().String()},
 		Test: &grader.TestResult{Part: "election", Name: "two", Failure: &grader.Failure{
-			Seed: 4, Property: "Election Safety", Message: i18n.New("term 2 has two leaders", "任期 2 有两个领导者"),
-			Hints:      []i18n.Text{i18n.Verbatim("first"), i18n.Verbatim("second")},
-			History:    []check.Operation{{ID: 3, Client: "C0", Call: 7, Return: -1, Operation: `Get("k")`, Result: "..."}},
-			Steps:      []grader.TimelineEvent{{Time: 5, Server: 1, What: i18n.New("server 1 asks for votes", "服务器 1 请求投票")}},
-			Conclusion: i18n.New("So server 0 voted twice.", "可见服务器 0 投了两次票。"),
+			Violation: grader.Violation{
+				Seed: 4, Property: "Election Safety",
+				Message: i18n.New("term 2 has two leaders", "任期 2 有两个领导者"),
+				History: []check.Operation{{ID: 3, Client: "C0", Call: 7, Return: -1, Operation: `Get("k")`, Result: "..."}},
+			},
+			Explanation: grader.Explanation{
+				Hints:      []i18n.Text{i18n.Verbatim("first"), i18n.Verbatim("second")},
+				Steps:      []grader.TimelineEvent{{Time: 5, Server: 1, What: i18n.New("server 1 asks for votes", "服务器 1 请求投票")}},
+				Conclusion: i18n.New("So server 0 voted twice.", "可见服务器 0 投了两次票。"),
+			},
 		}},
 	}
 }

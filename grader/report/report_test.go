@@ -41,37 +41,53 @@ func sampleResult() *grader.Result {
 
 	const ms = sim.Millisecond
 	safety := &grader.Failure{
-		Kind: check.Safety, Property: "State Machine Safety", Section: "§5.4.3", Seed: 4, Time: 2384*ms + 12000, Server: 2,
-		Message:  same(`server 2 applied "x7" at index 5, where server 0 had applied "x3"`),
-		Expected: same(`"x3" at index 5`), Found: same(`"x7" at index 5`),
-		Test: "agreement.star:84", Source: "c.commit(102, servers = 3)", Code: "raft/apply.go:3",
-		Stack: "goroutine 7 [running]:\nlab/raft.(*Raft).apply(...)\n\traft/apply.go:3",
-		Prints: []grader.Print{
-			{Time: 1100 * ms, Server: 0, Text: "S0 sends an entry"},
-			{Time: 2300 * ms, Server: 2, Text: "PASS"}, {Time: 2300 * ms, Server: 2, Text: "ok  \tlab/raft\t0.1s\x1b[2J"}, {Time: 2301 * ms, Server: 2, Text: "\u202eevil"},
+		Violation: grader.Violation{
+			Kind: check.Safety, Property: "State Machine Safety", Section: "§5.4.3", Seed: 4,
+			Time: 2384*ms + 12000, Server: 2,
+			Message:  same(`server 2 applied "x7" at index 5, where server 0 had applied "x3"`),
+			Expected: same(`"x3" at index 5`), Found: same(`"x7" at index 5`), Test: "agreement.star:84",
+			Source: "c.commit(102, servers = 3)", Replay: "grade --run agreement/rejoin --seed 4 --seeds 1",
 		},
-		Evidence: []i18n.Text{text("at 1.204000 s server 1 sent its Raft.AppendEntries reply before it saved its state", "在 1.204000 s，服务器 1 先发出了 Raft.AppendEntries 的回复，后保存状态")},
-		Events: []grader.TimelineEvent{
-			{Time: 1204 * ms, Server: 0, Peer: 1, What: same("Raft.AppendEntries")},
-			{Time: 1209 * ms, Server: 1, Peer: 0, What: text("Raft.AppendEntries reply", "Raft.AppendEntries 的回复")},
-			{Time: 1300 * ms, Server: -1, Peer: -1, What: text("link cut: S0→S1, S0→S2", "链路断开：S0→S1, S0→S2")},
-			{Time: 1312 * ms, Server: 1, Peer: -1, What: text("crashes in the middle of a step", "在一步的中途崩溃")},
-			{Time: 2384*ms + 12000, Server: 2, Peer: -1, What: same("applies \"x7\" at index 5, with a text that is longer than the space that is left for it on a terminal of eighty columns"), Violation: true},
+		Facts: grader.Facts{
+			Code:  "raft/apply.go:3",
+			Stack: "goroutine 7 [running]:\nlab/raft.(*Raft).apply(...)\n\traft/apply.go:3",
+			Prints: []grader.Print{
+				{Time: 1100 * ms, Server: 0, Text: "S0 sends an entry"},
+				{Time: 2300 * ms, Server: 2, Text: "PASS"}, {Time: 2300 * ms, Server: 2, Text: "ok  \tlab/raft\t0.1s\x1b[2J"}, {Time: 2301 * ms, Server: 2, Text: "\u202eevil"},
+			},
+			Events: []grader.TimelineEvent{
+				{Time: 1204 * ms, Server: 0, Peer: 1, What: same("Raft.AppendEntries")},
+				{Time: 1209 * ms, Server: 1, Peer: 0, What: text("Raft.AppendEntries reply", "Raft.AppendEntries 的回复")},
+				{Time: 1300 * ms, Server: -1, Peer: -1, What: text("link cut: S0→S1, S0→S2", "链路断开：S0→S1, S0→S2")},
+				{Time: 1312 * ms, Server: 1, Peer: -1, What: text("crashes in the middle of a step", "在一步的中途崩溃")},
+				{Time: 2384*ms + 12000, Server: 2, Peer: -1, What: same("applies \"x7\" at index 5, with a text that is longer than the space that is left for it on a terminal of eighty columns"), Violation: true},
+			},
 		},
-		Hints: []i18n.Text{
-			text("The two servers disagreed about what is committed.", "两台服务器对什么已经提交看法不同。"),
-			text("A follower's log may be applied only as far as it is known to equal the leader's: up to the smaller of the leader's commit index and the last entry this very message has confirmed (Figure 2).",
-				"跟随者（follower）的日志只能应用到确知与领导者一致的位置：取领导者的提交索引和这一条消息所确认的最后一个条目中较小的那个（图 2）。"),
-			text("Read your AppendEntries handler line by line.", "逐行读你的 AppendEntries 处理函数。"),
+		Explanation: grader.Explanation{
+			Evidence: []i18n.Text{text("at 1.204000 s server 1 sent its Raft.AppendEntries reply before it saved its state", "在 1.204000 s，服务器 1 先发出了 Raft.AppendEntries 的回复，后保存状态")},
+			Hints: []i18n.Text{
+				text("The two servers disagreed about what is committed.", "两台服务器对什么已经提交看法不同。"),
+				text("A follower's log may be applied only as far as it is known to equal the leader's: up to the smaller of the leader's commit index and the last entry this very message has confirmed (Figure 2).",
+					"跟随者（follower）的日志只能应用到确知与领导者一致的位置：取领导者的提交索引和这一条消息所确认的最后一个条目中较小的那个（图 2）。"),
+				text("Read your AppendEntries handler line by line.", "逐行读你的 AppendEntries 处理函数。"),
+			},
 		},
-		Replay: "grade --run agreement/rejoin --seed 4 --seeds 1",
 	}
 
-	liveness := &grader.Failure{Kind: check.Liveness, Property: "Leader Elected", Section: "§5.2", Seed: 4, Time: 5000 * ms, Server: -1,
-		Message: same("no leader within 5 s"), Replay: "grade --run election/initial --seed 4 --seeds 1"}
-	limit := &grader.Failure{Kind: check.Budget, Property: "RPC Budget", Seed: 4, Time: 900 * ms, Server: -1,
-		Message: same("too many RPCs for 10 commands"), Expected: same("at most 42 RPCs"), Found: same("97 RPCs")}
-	fault := &grader.Failure{Kind: check.Fault, Property: "No Panic", Seed: 4, Time: 77 * ms, Server: 1, Message: same("panic: index out of range [3] with length 3")}
+	liveness := &grader.Failure{Violation: grader.Violation{
+		Kind: check.Liveness, Property: "Leader Elected", Section: "§5.2", Seed: 4, Time: 5000 * ms,
+		Server: -1, Message: same("no leader within 5 s"),
+		Replay: "grade --run election/initial --seed 4 --seeds 1",
+	}}
+	limit := &grader.Failure{Violation: grader.Violation{
+		Kind: check.Budget, Property: "RPC Budget", Seed: 4, Time: 900 * ms, Server: -1,
+		Message: same("too many RPCs for 10 commands"), Expected: same("at most 42 RPCs"),
+		Found: same("97 RPCs"),
+	}}
+	fault := &grader.Failure{Violation: grader.Violation{
+		Kind: check.Fault, Property: "No Panic", Seed: 4, Time: 77 * ms, Server: 1,
+		Message: same("panic: index out of range [3] with length 3"),
+	}}
 
 	counts := test("agreement", "counts", "RPCs are not wasted", "不浪费 RPC", limit)
 	counts.Runs[0].Budgets = []script.Measurement{{Name: same("RPCs for 10 commands"), Used: 38, Limit: 42, Unit: text("RPCs", "次 RPC")}, {Name: same("idle, 1 s"), Used: 12, Limit: 60, Unit: text("RPCs", "次 RPC")}}

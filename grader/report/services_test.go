@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/keyhistory"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
@@ -63,8 +62,8 @@ func TestAShortServiceReportListsFailedExtraTests(t *testing.T) {
 
 func TestARowTakesItsPlaceFromAHistoryWithASentence(t *testing.T) {
 	res := withTraits("wrong", "unknown timeout")
-	line := keyhistory.Line{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
-	res.Parts[0].Tests[1].Failure.KeyHistory = &grader.KeyHistory{Rows: []keyhistory.Row{{Lines: []keyhistory.Line{line}}}}
+	line := grader.KeyLine{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
+	res.Parts[0].Tests[1].Failure.KeyHistory = &grader.KeyHistory{Rows: []grader.KeyRow{{Lines: []grader.KeyLine{line}}}}
 	checkReport(t, renderUnwrapped(report.Options{}, res), `test1 failed: symptom 1`, `!kv/a.go`)
 
 	res.Parts[0].Tests[1].Failure.Conclusion = i18n.Verbatim("Server 1 lacks the value.")

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
@@ -25,11 +24,11 @@ func withCauses(lines ...int) *grader.Result {
 		test.Part, test.Failure = fmt.Sprint("part", i), new(*test.Failure)
 		test.Failure.Cause = nil
 		if n > 0 {
-			line := diagnosis.Line{File: "raft/a.go", Line: n, Text: "rf.commit = n \x1b[2J"}
+			line := grader.CauseLine{File: "raft/a.go", Line: n, Text: "rf.commit = n \x1b[2J"}
 			test.Failure.Cause = &grader.Cause{
 				Kind: "wrong", Title: i18n.New("First wrong step", "第一个错误步骤"),
 				What:  i18n.Verbatim(strings.Repeat("It commits. ", 10)),
-				Lines: slices.Repeat([]diagnosis.Line{line}, 3), Prints: []string{"a", "b", "c"},
+				Lines: slices.Repeat([]grader.CauseLine{line}, 3), Prints: []string{"a", "b", "c"},
 			}
 		}
 		part.Name = test.Part

@@ -4,32 +4,31 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/explain/activity"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader"
 )
 
 // The website shows the waits that aren't marked as idle.
 func TestIdleWaitsAreMarked(t *testing.T) {
-	wait := func(function, text string, kind activity.WaitKind) activity.Wait {
-		return activity.Wait{Count: 1, Function: function, At: activity.SourceLine{Text: text}, Kind: kind}
+	wait := func(function, text string, kind grader.WaitKind) grader.Wait {
+		return grader.Wait{Count: 1, Function: function, At: grader.SourceLine{Text: text}, Kind: kind}
 	}
 	for _, c := range []struct {
 		node  int
-		other activity.Wait
+		other grader.Wait
 		want  string
 	}{
-		{0, wait("applier", "rf.cond.Wait()", activity.OnCond), ""},
-		{0, wait("clock", "rf.alarm <- true", activity.OnNilChannel), "clock"},
+		{0, wait("applier", "rf.cond.Wait()", grader.OnCond), ""},
+		{0, wait("clock", "rf.alarm <- true", grader.OnNilChannel), "clock"},
 		{0, wait("reader", "for m := range ch {", ""), ""},
-		{0, wait("unmade", "for m := range ch {", activity.OnNilChannel), "unmade"},
+		{0, wait("unmade", "for m := range ch {", grader.OnNilChannel), "unmade"},
 		{0, wait("Submit", "time.Sleep(poll)", ""), ""},
 		{0, wait("locker", "rf.mu.Lock()", ""), "ticker locker"},
-		{0, activity.Wait{Function: "ended"}, "ended"},
+		{0, grader.Wait{Function: "ended"}, "ended"},
 		{3, wait("retry", "time.Sleep(poll)", ""), ""},
 	} {
-		nodes := []activity.Activity{{Node: c.node, Waits: []activity.Wait{wait("ticker", "time.Sleep(wait)", ""), c.other}}}
+		nodes := []grader.Activity{{Node: c.node, Waits: []grader.Wait{wait("ticker", "time.Sleep(wait)", ""), c.other}}}
 		var shown []string
-		for _, w := range diagnosis.MarkIdleWaits(nodes)[0].Waits {
+		for _, w := range grader.MarkIdleWaits(nodes)[0].Waits {
 			if !w.Idle {
 				shown = append(shown, w.Function)
 			}

@@ -106,7 +106,11 @@ func (a *app) loadOnReference(wasm []byte) (*grader.Program, error) {
 
 	// Loading replaces the app's tree, which the analysis of the open program still needs.
 	other := &app{lib: a.lib, labs: a.labs}
-	return other.load(o, a.program.Lab(), wasm)
+	p, err := other.load(o, a.program.Lab(), wasm)
+	if err != nil {
+		return nil, err
+	}
+	return explain.Watch(p), nil
 }
 
 var errNotAnalyzed = errors.New("no result was analyzed")

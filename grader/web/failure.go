@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/vet"
 )
@@ -107,7 +108,7 @@ func (a *app) recording(args []js.Value) (any, error) {
 		return nil, fmt.Errorf("the run: %w", err)
 	}
 
-	rec, err := a.program.Record(context.Background(), r, 0)
+	rec, err := recording.New(context.Background(), a.program, r, 0)
 	if err != nil {
 		return nil, err
 	}

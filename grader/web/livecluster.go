@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -116,7 +117,7 @@ func (a *app) replay(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	res, _, err := grader.Replay(context.Background(), a.program, r)
+	res, _, err := explain.Replay(context.Background(), a.program, r)
 	if err != nil {
 		return nil, err
 	}

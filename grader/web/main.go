@@ -23,6 +23,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/internal/learn/livecluster"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
@@ -433,10 +434,11 @@ func (a *app) loadAndSelect(o openRequest, wasm js.Value) error {
 		return err
 	}
 	if a.program == nil {
-		a.program, err = a.load(o, lab, bytesFromJS(wasm))
+		program, err := a.load(o, lab, bytesFromJS(wasm))
 		if err != nil {
 			return err
 		}
+		a.program = explain.Watch(program)
 	}
 
 	a.runs, err = a.program.Runs(a.spec)
@@ -500,7 +502,7 @@ func (a *app) load(o openRequest, lab *grader.Lab, wasm []byte) (*grader.Program
 	}
 
 	if o.Stage {
-		program, live, err := grader.LoadStage(context.Background(), lab, m, "")
+		program, live, err := livecluster.Load(context.Background(), lab, m, "")
 		a.live = live
 		return program, err
 	}
@@ -577,6 +579,9 @@ func (a *app) hunt(args []js.Value) (any, error) {
 				args[1].Invoke(p.Done)
 			}
 		}})
+	if err == nil {
+		err = explain.FindCounterexampleCause(context.Background(), a.program, res.Found)
+	}
 	if err != nil {
 		return nil, err
 	}

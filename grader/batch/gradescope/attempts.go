@@ -115,8 +115,10 @@ func (o *outcome) shorten(shift uint64) {
 				if f == nil {
 					continue
 				}
-				*f = grader.Failure{Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed + shift,
-					Time: f.Time, Server: f.Server, Servers: f.Servers, Message: f.Message}
+				*f = grader.Failure{Violation: grader.Violation{
+					Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed + shift, Time: f.Time,
+					Server: f.Server, Servers: f.Servers, Message: f.Message,
+				}}
 			}
 		}
 	}

@@ -239,7 +239,9 @@ func (e executor) result(spec batch.Spec) *grader.Result {
 			if !slices.Contains(strings.Fields(e.code), part.Name) {
 				x.Status = grader.Failed
 				x.Points = 0
-				x.Failure = &grader.Failure{Seed: spec.Seed, Replay: fmt.Sprint("grade --seed ", spec.Seed)}
+				x.Failure = &grader.Failure{
+					Violation: grader.Violation{Seed: spec.Seed, Replay: fmt.Sprint("grade --seed ", spec.Seed)},
+				}
 			}
 			if e.code == breaksScript && x.Failure != nil {
 				x.Status, res.Status = grader.NotGraded, grader.NotGraded

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 )
 
@@ -60,11 +61,11 @@ func TestWaitsFoldStacks(t *testing.T) {
 func TestOldAndNewWaitsHaveTheSameKind(t *testing.T) {
 	for _, c := range []struct {
 		state, oldText string
-		want           WaitKind
+		want           grader.WaitKind
 	}{
-		{"chan send (nil chan)", "sends on a nil channel", OnNilChannel},
-		{"chan receive (nil chan)", "receives from a nil channel", OnNilChannel},
-		{"sync.Cond.Wait", "waits in Cond.Wait", OnCond},
+		{"chan send (nil chan)", "sends on a nil channel", grader.OnNilChannel},
+		{"chan receive (nil chan)", "receives from a nil channel", grader.OnNilChannel},
+		{"sync.Cond.Wait", "waits in Cond.Wait", grader.OnCond},
 		{"sync.WaitGroup.Wait", "waits in WaitGroup.Wait", ""},
 		{"chan send", "waits to send on a channel", ""},
 	} {
@@ -73,7 +74,7 @@ func TestOldAndNewWaitsHaveTheSameKind(t *testing.T) {
 			t.Errorf("%s: got %+v, want the kind %q", c.state, waits, c.want)
 		}
 
-		var old Wait
+		var old grader.Wait
 		stored := fmt.Sprintf(`{"count": 2, "state": {"en": %q, "zh": ""}}`, c.oldText)
 		if err := json.Unmarshal([]byte(stored), &old); err != nil || old.Kind != c.want || old.Count != 2 {
 			t.Errorf("%s: got %+v and %v, want the kind %q", stored, old, err, c.want)

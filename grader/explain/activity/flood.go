@@ -7,6 +7,7 @@ import (
 	"go/ast"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -20,7 +21,7 @@ const maxRPCsPerStart = 10
 //
 // In a service, a call of Start counts as starting an RPC. The result is also nil if Raft sends far more RPCs than the
 // path can have caused, because the flood then comes from code that isn't traced.
-func Flood(t *exectrace.Trace, q Query) *Activity {
+func Flood(t *exectrace.Trace, q Query) *grader.Activity {
 	q.Peer = -1
 	all := newReader(t, q)
 	var sender *reader
@@ -50,7 +51,7 @@ func Flood(t *exectrace.Trace, q Query) *Activity {
 		p.Title = p.Title.Add(i18n.Sprintf(" The count ends with the trace, at %.3f s.", "次数只统计到运行记录结束的 %.3f s。",
 			float64(t.End)/float64(sim.Second)))
 	}
-	return &Activity{Node: sender.Node, Peer: -1, Since: q.From, Paths: []Path{p}, MorePaths: paths - 1}
+	return &grader.Activity{Node: sender.Node, Peer: -1, Since: q.From, Paths: []grader.Path{p}, MorePaths: paths - 1}
 }
 
 // rivalsRaft reports whether a path of a service runs often enough to matter, compared with the RPCs that Raft sends.
@@ -90,7 +91,7 @@ func (r *reader) findRPCStart(seg *segment) int {
 
 // quoteRPCStart returns the path through a result of findRPCStart. That statement is usually in a helper that all
 // paths share, so the path is centered on the helper's caller.
-func (r *reader) quoteRPCStart(at int) Path {
+func (r *reader) quoteRPCStart(at int) grader.Path {
 	e := r.newExcerpt(Spot{At: at}, -1)
 	stack := r.callStack(e.seg, at)
 	center := stack[min(1, len(stack)-1)]

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -40,7 +41,7 @@ type Query struct {
 	// InService tells Flood that the trace has the code of a service and its clients, but not that of Raft.
 	InService bool
 	// OnQuote, if not nil, receives the first line of each statement that Quote returns, and its trace position.
-	OnQuote func(l SourceLine, at int)
+	OnQuote func(l grader.SourceLine, at int)
 
 	Servers int // number of servers; node IDs from Servers up are clients
 	Decode  func(message []byte) []payload.Value
@@ -119,7 +120,7 @@ func (g *group) varyingPeers() (peers []int) {
 
 // Paths returns the code paths that q.Node executed, in two lists: those that exchange messages with q.Peer, and all
 // others. In both lists, the most frequent path comes first.
-func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
+func Paths(t *exectrace.Trace, q Query) (withPeer, others []grader.Path) {
 	r := newReader(t, q).forNode(q.Node)
 	for _, g := range r.groupSegments() {
 		if g.last.involves(q.Peer) {
@@ -206,9 +207,9 @@ func (r *reader) outcomeKey(message *sim.Record) string {
 	return text
 }
 
-func (r *reader) buildPath(g *group) Path {
+func (r *reader) buildPath(g *group) grader.Path {
 	seg := g.last
-	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(seg), Lines: []SourceLine{}, Sends: r.describeSend(seg)}
+	p := grader.Path{Count: g.count, Time: r.Time(g.at), Title: r.title(seg), Lines: []grader.SourceLine{}, Sends: r.describeSend(seg)}
 	rows := r.shownRows(seg, minor)
 	exchanges := r.formatExchanges(seg, rows)
 	for _, row := range inSourceOrder(r, rows, func(x row) row { return x }) {
@@ -218,11 +219,11 @@ func (r *reader) buildPath(g *group) Path {
 		if text := exchanges[row.at]; text != "" {
 			line.Values, line.IsDetail = shorten(strings.TrimSpace(text+" "+line.Values)), false
 		}
-		p.addLine(line)
+		addLine(&p, line)
 		for _, s := range r.mergedWrites(seg, row) {
 			merged := sourceLine(r.Code, s, s.Node.Pos())
 			merged.IsDetail = line.IsDetail
-			p.addLine(merged)
+			addLine(&p, merged)
 		}
 	}
 
@@ -349,4 +350,22 @@ func (r *reader) formatFields(message *sim.Record) string {
 		return " (" + v.WithLongStrings() + ")"
 	}
 	return " (" + v.AllFields() + ")"
+}
+
+// RankedPaths returns the code paths that the goroutines of q.Node took, the most useful first:
+//
+//  1. for each source line that the diagnosis c blames, one path through that line (c may be nil)
+//  2. the paths that involve q.Peer
+//  3. all other paths
+func RankedPaths(trace *exectrace.Trace, q Query, c *grader.Cause) (paths []grader.Path) {
+	rest := slices.Concat(Paths(trace, q))
+	for _, l := range cmp.Or(c, new(grader.Cause)).Lines {
+		shows := func(p grader.Path) bool { return p.Shows(l.Place()) }
+		if i := slices.IndexFunc(rest, shows); i >= 0 && l.Server == q.Node && !slices.ContainsFunc(paths, shows) {
+			paths = append(paths, rest[i])
+			rest = slices.Delete(rest, i, i+1)
+		}
+	}
+
+	return append(paths, rest...)
 }

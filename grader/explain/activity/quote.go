@@ -10,6 +10,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -33,14 +34,14 @@ type excerpt struct {
 // A candidate is a row of a path, with its relevance.
 type candidate struct {
 	row
-	lines    []SourceLine
+	lines    []grader.SourceLine
 	distance int // 0 for a Spot, which is always shown
 	rank     int // for SourceLine.Rank
 }
 
 // Quote returns the paths through a few spots, in the order of execution. Spots in the same segment share a path.
 // Quote ignores the nodes and times in q.
-func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
+func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []grader.Path) {
 	final := -1
 	if i := slices.IndexFunc(spots, func(s Spot) bool { return s.IsFinal }); i >= 0 {
 		final = spots[i].At
@@ -221,9 +222,9 @@ func (e *excerpt) includePart(c *candidate, pos token.Pos) {
 	if c.lines == nil {
 		c.lines = e.linesOf(c.row)
 	}
-	if part := sourceLine(e.Code, c.statement, pos); !(Path{Lines: c.lines}).Shows(part.Place()) {
+	if part := sourceLine(e.Code, c.statement, pos); !(grader.Path{Lines: c.lines}).Shows(part.Place()) {
 		c.lines = append(c.lines, part)
-		slices.SortFunc(c.lines, func(a, b SourceLine) int { return cmp.Compare(a.Line, b.Line) })
+		slices.SortFunc(c.lines, func(a, b grader.SourceLine) int { return cmp.Compare(a.Line, b.Line) })
 	}
 }
 
@@ -286,13 +287,13 @@ func rankRows(excerpts []*excerpt) {
 }
 
 // linesOf returns the first line of a row with its values, and the next few lines if a condition continues there.
-func (e *excerpt) linesOf(row row) []SourceLine {
+func (e *excerpt) linesOf(row row) []grader.SourceLine {
 	const maxLines = 3
 	s := row.statement
 	first := sourceLine(e.Code, s, s.Node.Pos())
 	first.Values = e.annotate(e.seg, row)
 
-	lines := []SourceLine{first}
+	lines := []grader.SourceLine{first}
 	s.Inspect(func(n ast.Node) {
 		if l := sourceLine(e.Code, s, n.Pos()); s.Tests && l.Line > lines[len(lines)-1].Line && len(lines) < maxLines {
 			lines = append(lines, l)
@@ -305,23 +306,23 @@ func (e *excerpt) linesOf(row row) []SourceLine {
 			lines = append(lines, sourceLine(e.Code, s, block.Pos()))
 		}
 	}
-	return slices.CompactFunc(lines, func(a, b SourceLine) bool { return a.Line == b.Line })
+	return slices.CompactFunc(lines, func(a, b grader.SourceLine) bool { return a.Line == b.Line })
 }
 
 func (e *excerpt) hasRowIn(block *ast.BlockStmt) bool {
 	return slices.ContainsFunc(e.rows, func(c *candidate) bool { return contains(block, c.statement) })
 }
 
-func (e *excerpt) path() Path {
+func (e *excerpt) path() grader.Path {
 	byPosition := func(a, b *candidate) int { return cmp.Compare(a.at, b.at) }
-	p := Path{Count: 1, Time: e.Time(slices.MinFunc(e.rows, byPosition).at), Sends: e.describeSend(e.seg)}
+	p := grader.Path{Count: 1, Time: e.Time(slices.MinFunc(e.rows, byPosition).at), Sends: e.describeSend(e.seg)}
 	for _, c := range inSourceOrder(e.reader, e.rows, func(c *candidate) row { return c.row }) {
 		for i, l := range c.lines {
 			l.Rank, l.IsDetail = c.rank, c.distance == unrelated
 			if i == 0 && e.OnQuote != nil && e.Statement(c.at) == c.statement {
 				e.OnQuote(l, c.at)
 			}
-			p.addLine(l)
+			addLine(&p, l)
 		}
 	}
 
@@ -337,12 +338,12 @@ func (e *excerpt) path() Path {
 	if from != to {
 		p.Title = i18n.Sprintf("%v ran this code from %v to %v.", "%v 在 %v 到 %v 之间执行了这段代码。", who, from, to)
 	}
-	return p.Bounded()
+	return Bounded(p)
 }
 
 // addLine appends l to the path. If the path has that line already, it keeps the more relevant one of the two.
-func (p *Path) addLine(l SourceLine) {
-	i := slices.IndexFunc(p.Lines, func(other SourceLine) bool { return other.File == l.File && other.Line == l.Line })
+func addLine(p *grader.Path, l grader.SourceLine) {
+	i := slices.IndexFunc(p.Lines, func(other grader.SourceLine) bool { return other.File == l.File && other.Line == l.Line })
 	switch {
 	case i < 0:
 		p.Lines = append(p.Lines, l)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -109,12 +110,12 @@ func TestQuoteKeepsTheWholePath(t *testing.T) {
 }
 
 func TestALongPathKeepsItsMostRelevantLines(t *testing.T) {
-	var p Path
+	var p grader.Path
 	for n := range MaxRecorded + 2 {
-		p.Lines = append(p.Lines, SourceLine{Line: n, Rank: 1 + n, IsDetail: n == 0})
+		p.Lines = append(p.Lines, grader.SourceLine{Line: n, Rank: 1 + n, IsDetail: n == 0})
 	}
-	want := Path{Lines: p.Lines[1 : MaxRecorded+1], MoreLines: 2}
-	if diff := cmp.Diff(want, p.Bounded()); diff != "" {
+	want := grader.Path{Lines: p.Lines[1 : MaxRecorded+1], MoreLines: 2}
+	if diff := cmp.Diff(want, Bounded(p)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -51,7 +52,7 @@ func TestAnElseBranchIsQuotedWithItsKeyword(t *testing.T) {
 		e := &excerpt{reader: &reader{Trace: &exectrace.Trace{Code: code}}, seg: new(segment)}
 		e.rows = []*candidate{bareCandidate(code.At("a.go", 3), 0), bareCandidate(code.At("a.go", ran), 1)}
 		got := e.linesOf(e.rows[0].row)
-		if !slices.EqualFunc(got, want, func(l SourceLine, line int) bool { return l.Line == line }) {
+		if !slices.EqualFunc(got, want, func(l grader.SourceLine, line int) bool { return l.Line == line }) {
 			t.Errorf("line %d ran: got %v, want the lines %v", ran, got, want)
 		}
 	}

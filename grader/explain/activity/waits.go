@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -25,9 +26,9 @@ const maxWaits = 30
 
 // Waits returns the lines at which the goroutines in a stack dump are blocked, in source order. It omits goroutines
 // whose stacks contain none of the student's code.
-func Waits(code *exectrace.Code, dump string) []Wait {
-	counts := map[Wait]int{}
-	var waits []Wait
+func Waits(code *exectrace.Code, dump string) []grader.Wait {
+	counts := map[grader.Wait]int{}
+	var waits []grader.Wait
 	for stack := range strings.SplitSeq(dump, "\n\n") {
 		head := goroutineHead.FindStringSubmatch(stack)
 		frames := framesOf(code, stack)
@@ -36,7 +37,7 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 		}
 
 		inner := frames[0]
-		w := Wait{
+		w := grader.Wait{
 			Function: shorten(goroutineName(frames[len(frames)-1])),
 			At:       sourceLine(code, inner, inner.Node.Pos()),
 			State:    describeState(head[1], inner),
@@ -51,7 +52,7 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 	for i, w := range waits {
 		waits[i].Count = counts[w]
 	}
-	slices.SortStableFunc(waits, func(a, b Wait) int {
+	slices.SortStableFunc(waits, func(a, b grader.Wait) int {
 		return cmp.Or(
 			cmp.Compare(a.At.File, b.At.File), cmp.Compare(a.At.Line, b.At.Line), cmp.Compare(a.Function, b.Function))
 	})
@@ -82,10 +83,10 @@ func framesOf(code *exectrace.Code, stack string) (frames []*exectrace.Statement
 }
 
 // waitKinds maps a goroutine's state in a stack dump to its kind.
-var waitKinds = map[string]WaitKind{
-	"chan send (nil chan)":    OnNilChannel,
-	"chan receive (nil chan)": OnNilChannel,
-	"sync.Cond.Wait":          OnCond,
+var waitKinds = map[string]grader.WaitKind{
+	"chan send (nil chan)":    grader.OnNilChannel,
+	"chan receive (nil chan)": grader.OnNilChannel,
+	"sync.Cond.Wait":          grader.OnCond,
 }
 
 // describeState turns a goroutine's state in a stack dump, such as "chan send", into a phrase. s is the student's
@@ -118,7 +119,7 @@ func describeState(state string, s *exectrace.Statement) i18n.Text {
 
 // FinalWaits returns the lines at which a node's goroutines are blocked when the execution trace ends. Background
 // goroutines that exited are listed first. It returns nil if the trace has no stack dump of the node.
-func FinalWaits(t *exectrace.Trace, node int) []Wait {
+func FinalWaits(t *exectrace.Trace, node int) []grader.Wait {
 	if t.Stacks[node] == "" {
 		return nil
 	}
@@ -129,7 +130,7 @@ func FinalWaits(t *exectrace.Trace, node int) []Wait {
 // findEndedGoroutines looks at the go statements that the server's constructor ran. It returns a Wait for a go
 // statement if all goroutines started there have exited. Goroutines that are started later are ignored, because it is
 // normal for them to exit.
-func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
+func findEndedGoroutines(t *exectrace.Trace, node int) (waits []grader.Wait) {
 	boot := slices.Max(append(bootsOf(t, node), 0))
 	var constructor int32 // the first goroutine that runs a go statement
 	var starts []*exectrace.Statement
@@ -172,7 +173,7 @@ func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 			}
 		}
 		if hasRun && !lives {
-			waits = append(waits, Wait{
+			waits = append(waits, grader.Wait{
 				Function: shorten(cmp.Or(callee, "go func")), At: sourceLine(t.Code, start, start.Node.Pos()),
 				State: i18n.New("is no longer running: its goroutine, started here, has returned", "已不再运行：在这里启动的 goroutine 已经返回"),
 			})

@@ -59,7 +59,7 @@ func Items(res *grader.Result) (items []Item) {
 	for i, remarks := range selectRemarks(findings) {
 		for _, r := range remarks {
 			item := Item{Test: tests[i].Part + "/" + tests[i].Name, Text: r.text(), Title: r.title, Detail: r.detail}
-			o := opening.Of(&grader.Failure{Cause: r.cause})
+			o := opening.Of(&grader.Failure{Explanation: grader.Explanation{Cause: r.cause}})
 			item.Line, item.Code = o.Line, o.Code
 			item.Seed, item.BreaksRule = r.seed, r.breaksRule
 			items = append(items, item)
@@ -87,7 +87,7 @@ func (r remark) isLocated() bool { return r.cause != nil }
 
 // key identifies the mistake behind a remark. A broken rule and the violation that follows from it have the same key.
 func (r remark) key() string {
-	return cmp.Or(opening.MistakeKey(&grader.Failure{Cause: r.cause}), r.mistake)
+	return cmp.Or(opening.MistakeKey(&grader.Failure{Explanation: grader.Explanation{Cause: r.cause}}), r.mistake)
 }
 
 // Find returns the findings of t. They include remarks only if t passed.

@@ -6,6 +6,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/roles"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
@@ -22,8 +23,8 @@ func Locate(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, ste
 		return nil
 	}
 
-	c := &Cause{Rule: string(step.Rule), Time: step.Time, Server: step.Server, What: step.What}
-	c.setKind(kindHarmless)
+	c := newCause(ruleNamed(string(step.Rule)), grader.CauseHarmless, step.Time, step.Server)
+	c.Rule, c.What = string(step.Rule), step.What
 	c.hasNoPlace = r.lacksVariables(ruleNamed(c.Rule))
 	c.addLines(lines())
 	if c.Lines == nil {
@@ -98,7 +99,7 @@ func FindWaste(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema) 
 		return nil
 	}
 
-	if c := r.causeOf(f, kindWaste, f.lines()); c.Lines != nil {
+	if c := r.causeOf(f, grader.CauseWaste, f.lines()); c.Lines != nil {
 		return c
 	}
 	return nil

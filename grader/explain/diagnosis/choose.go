@@ -1,35 +1,170 @@
 package diagnosis
 
-// The diagnosis rules may report many findings for a run. This file chooses one of them as the cause of the failure. A
-// finding is either an action that Raft forbids, or a lack of progress (a "stall"), which is a mistake only if it
-// persists.
+// This file decides which finding a report shows, and why it beats the others. Choose picks among the analyses. The two
+// analyses of execution traces have many rules each, and their order follows: first for Raft, then for a service.
 
 import (
 	"cmp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
-	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
-// A topic is a category of mistakes, or a bit set of such categories. Each diagnosis rule has topics, and so has each
-// property. A rule can explain the violation of a property only if the two share a topic.
-type topic int
+// Choose returns the failure f with the findings added. It is the only function that writes the facts and the
+// explanation of a run. f may already have some, from an earlier call. Neither argument is changed.
+func Choose(lab *grader.Lab, f grader.Failure, found Findings) grader.Failure {
+	f.Facts = found.addFacts(f.Facts)
+	f.Explanation = found.addNotes(f.Explanation)
+	if x := found.Timeline; x != nil {
+		f.Steps, f.Conclusion = x.Steps, x.Conclusion
+	}
 
-const (
-	terms      topic = 1 << iota // a term decreases or is lost
-	votes                        // a vote is wrong, or a server leads without being elected
-	logs                         // entries are stored, counted or committed wrongly
-	snapshots                    // a snapshot is wrong, outdated or lost
-	applying                     // a message on applyCh is wrong or out of order
-	starting                     // Start returns a wrong result
-	committing                   // an entry is applied before it is committed
-	leaderless                   // no leader is elected
-	unstable                     // a working leader is replaced
-	stuck                        // entries are not replicated, committed or applied
-	wasteful                     // replication takes too many RPCs or bytes
-	blocked                      // Make or Start doesn't return
-)
+	history, fact := chooseHistory(f.Cause, found)
+	f.KeyHistory = cmp.Or(history, f.KeyHistory)
+	f.Conclusion = cmp.Or(f.Conclusion, fact)
+
+	c := ChooseCause(f.Cause, found)
+	if c != nil {
+		f.Cause = c.Stored()
+		f.Conclusion = cmp.Or(c.What, f.Conclusion)
+		if c.steps != nil {
+			f.Steps = c.steps
+		}
+	}
+	if found.Steps != nil {
+		f.Steps = found.Steps
+	}
+
+	f.Unfinished = f.Cause.Is(grader.CauseUnwritten)
+	if f.Unfinished {
+		f.Activity = nil // the goroutines only wait for the missing code
+	}
+	f.Hints, f.GeneralHints = chooseHints(lab, &f, c, found)
+	return f
+}
+
+// ChooseCause returns the best of the causes that were found. It returns nil if there is none, or if none beats
+// `earlier`, which is the result of an earlier choice, or nil.
+func ChooseCause(earlier *grader.Cause, found Findings) *Cause {
+	return cmp.Or(
+		// Most programs are unfinished, and until the missing code is written, every other finding is a symptom.
+		found.Unwritten,
+		// This is looked for only if no cause has a sentence, or if the leader is idle. It then tells what the server
+		// waits for, while the others only show that it waits.
+		found.StuckHandler,
+		// An execution trace has the first wrong step, and the code that ran. All later findings are only evidence from
+		// messages or stacks.
+		tracedCause(earlier, found),
+		// A clerk's result that its replies don't support is wrong, whatever else happened.
+		found.Evident,
+		// A crash or a deadlock ended the run at this very code.
+		found.InStack,
+		// A field that labgob drops makes correct code break Raft's rules, so it comes before those.
+		found.Unexported,
+		// Without a trace, nothing links a broken rule to the failure.
+		found.Observed,
+	)
+}
+
+// tracedCause returns found.Traced, unless that says less than the earlier cause.
+func tracedCause(earlier *grader.Cause, found Findings) *Cause {
+	// The sentence about an idle leader says more than lines without a sentence.
+	if c := found.Traced; c != nil && c.What.IsZero() && IsIdleLeader(earlier) {
+		return nil
+	}
+	return found.Traced
+}
+
+// chooseHistory returns as much of the key's history as belongs beside the cause from the same trace, and the history's
+// conclusion. Both are empty if the cause explains the failure better.
+func chooseHistory(earlier *grader.Cause, found Findings) (*grader.KeyHistory, i18n.Text) {
+	h, c := found.History.History, earlier
+	if traced := tracedCause(earlier, found); traced != nil {
+		c = &traced.Cause
+	}
+	if h == nil || c == nil {
+		return h, found.History.Fact
+	}
+
+	hasMark := !h.Heading.IsZero()
+	isComplete := BreaksLaw(c) || (!c.What.IsZero() && c.Lines != nil)
+	switch {
+	case BreaksLaw(c) && hasMark:
+		return nil, i18n.Text{} // a report explains only one broken rule, and a law holds for every key
+	case IsSilentRaft(c):
+		return nil, i18n.Text{} // nothing reaches the service, so Raft's messages explain more
+	case isComplete && !hasMark && !IsFromHistory(c):
+		return withoutCode(h), found.History.Fact // the history's code would distract from the cause's
+	}
+	return h, found.History.Fact
+}
+
+// chooseHints returns the hints for f, the most specific first, and whether the first fits every failure of its kind.
+// c is the newly chosen cause, or nil.
+func chooseHints(lab *grader.Lab, f *grader.Failure, c *Cause, found Findings) (hints []i18n.Text, areGeneral bool) {
+	defaults, defaultsAreGeneral := lab.HintsFor(string(ExplainedProperty(f)))
+	hints, areGeneral = f.Hints, f.GeneralHints
+
+	// The default hints of the Raft lab hold in every run. Those of a service may not fit this test.
+	others := defaults
+	isService := lab.Service.Model != ""
+	if isService && found.Timeline == nil {
+		others = f.Hints
+	}
+
+	if x := found.Timeline; x != nil {
+		fitted := x.Advice
+		if c != nil && c.hints != nil {
+			fitted = c.hints
+		}
+		switch {
+		case fitted != nil:
+			hints = fitted
+			if isService {
+				others = fitted
+			}
+		case !x.First.IsZero():
+			hints = slices.Concat([]i18n.Text{x.First}, defaults)
+		default:
+			hints = defaults
+		}
+		if !found.RPCHint.IsZero() && !f.Unfinished {
+			hints = append(slices.Clip(hints), found.RPCHint)
+		}
+	}
+
+	own := c.ownHint()
+	if !own.IsZero() {
+		others = slices.DeleteFunc(slices.Clone(others), func(h i18n.Text) bool { return h == own })
+		hints = slices.Insert(others, 0, own)
+	}
+	if len(hints) > 0 && (found.Timeline != nil || !own.IsZero()) {
+		areGeneral = (defaultsAreGeneral && slices.Contains(defaults, hints[0])) || isGeneralHint(hints[0], f.Cause)
+	}
+
+	// A test that looks for one specific mistake knows best why its limit was exceeded.
+	if len(found.TestHints) > 0 && !slices.Contains(hints, found.TestHints[0]) {
+		hints, areGeneral = slices.Concat(found.TestHints, hints), false
+	}
+	hints = LimitHints(lab, hints)
+	return hints, areGeneral && len(hints) > 0
+}
+
+// choose returns the finding that best explains a failure, or nil. The result `sure` is false if the finding is an
+// action that Raft forbids, but nothing in the run links it to the failure.
+func (r *replay) choose(symptom Symptom) (f *finding, sure bool) {
+	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
+	found := slices.DeleteFunc(slices.Clone(r.findings), r.isHarmless)
+	linked := slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return !r.isLinked(f, symptom) })
+
+	topics := topicsOf(symptom.Property, r.endsWithLeader())
+	if f := bestFinding(linked, topics); f != nil {
+		return f, true
+	}
+	return bestFinding(found, topics), false
+}
 
 // topicsOf returns the categories of mistakes that can explain the violation of a property, in order of preference.
 // hasLeader is true if the run ends with a leader.
@@ -65,100 +200,6 @@ func topicsOf(broken check.Property, hasLeader bool) []topic {
 	return nil
 }
 
-// A lack of progress can explain a failure only if it occurs within stallWindow of the run's end. The lab's tests wait
-// equally long for a leader.
-const stallWindow = 5 * sim.Second
-
-// isLongAgo reports whether the event at trace index `at` happened too long before the end of the run to explain a
-// lack of progress.
-func (r *replay) isLongAgo(at int) bool { return r.End-r.Time(at) > stallWindow }
-
-// choose returns the finding that best explains a failure, or nil. The result `sure` is false if the finding is an
-// action that Raft forbids, but nothing in the run links it to the failure.
-func (r *replay) choose(symptom Symptom) (f *finding, sure bool) {
-	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
-	found := slices.DeleteFunc(slices.Clone(r.findings), r.isHarmless)
-	linked := slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return !r.isLinked(f, symptom) })
-
-	topics := topicsOf(symptom.Property, r.endsWithLeader())
-	if f := bestFinding(linked, topics); f != nil {
-		return f, true
-	}
-	return bestFinding(found, topics), false
-}
-
-// isHarmless reports whether the cluster recovered from the mistake in finding f.
-func (r *replay) isHarmless(f *finding) bool {
-	if f.isHarmless != nil {
-		return f.isHarmless()
-	}
-	return f.rule.isStall() && r.isLongAgo(f.at)
-}
-
-// isLinked reports whether the mistake f can have led to the failure that `symptom` describes. A program usually repeats
-// its mistake many times before one of them does damage.
-func (r *replay) isLinked(f *finding, symptom Symptom) bool {
-	switch broken := symptom.Property; {
-	case f.rule.isStall():
-		return true
-	case broken == check.TermMonotonicity, broken == check.DurableTerm:
-		return f.server == symptom.Server
-	case broken == check.ElectionSafety:
-		// If the trace is cut off, the term of the violation is unknown.
-		return !r.Full && slices.ContainsFunc(r.servers, func(s *server) bool {
-			return (s.id == symptom.Server || symptom.Server < 0) && r.affectsElection(f, s.ledTerm)
-		})
-	case f.rule.needsSecondLeader:
-		return false
-	case broken == check.ApplyOrder:
-		// Another server can disturb the order only by sending a wrong snapshot.
-		return f.server == symptom.Server || symptom.Server < 0 || f.rule == wrongSnapshot
-	case check.KindOf(broken) == check.Safety:
-		return r.affectsEntry(f, r.violatedIndex)
-	}
-
-	// A forbidden action can block progress if its damage lasts, or if it is of a kind that delays elections and its
-	// server's election is overdue. That it happened recently proves nothing.
-	silentSince := r.servers[f.server].timeoutStart
-	isOverdue := silentSince < f.at && r.age(silentSince) >= longestTimeout
-	return f.isHarmless != nil || (f.topics&leaderless != 0 && isOverdue && symptom.Property == check.LeaderElected)
-}
-
-// affectsElection reports whether the mistake f can have given a term a wrong leader. It must concern that term, and
-// its server must lead the term or vote twice in it.
-func (r *replay) affectsElection(f *finding, term int64) bool {
-	s := r.servers[f.server]
-	takesPart := s.claimedTerms[term] || s.actedTerms[term] || s.votedTwice(term) || f.rule == secondVote
-	return takesPart && f.term <= term && term <= max(f.term, f.lostTerm)
-}
-
-// affectsEntry reports whether the mistake f can have damaged the entry at an index, which is 0 if it is unknown. It
-// can't if it concerns only lower indexes, or a term before any entry with that index was created.
-func (r *replay) affectsEntry(f *finding, index int64) bool {
-	// A wrong snapshot can shift all later entries.
-	if index == 0 || r.Term == "" || !r.SameIndexes || r.renumbers || f.topics&snapshots != 0 {
-		return true
-	}
-	return (f.lastIndex == 0 || index <= f.lastIndex) && r.oldestTermAt(index) <= max(f.term, f.lostTerm)
-}
-
-// oldestTermAt returns the lowest term of all known entries with the given index, or 0 if there are none.
-func (r *replay) oldestTermAt(index int64) int64 {
-	known := []int64{r.committed[index]}
-	for _, leader := range r.leaderships {
-		known = append(known, leader.log[index])
-	}
-	for _, s := range r.servers {
-		known = append(known, s.log.Term(index))
-	}
-
-	known = slices.DeleteFunc(known, func(term int64) bool { return term <= 0 })
-	if len(known) == 0 {
-		return 0
-	}
-	return slices.Min(known)
-}
-
 // bestFinding tries the topics (categories of mistakes) in order, and returns a finding of the first topic that has
 // any, or nil. Within a topic, the earliest action that Raft forbids wins. If all findings only show a lack of
 // progress, their rules' order in the list `stalls` decides.
@@ -182,3 +223,54 @@ func bestFinding(found []*finding, topics []topic) *finding {
 	}
 	return nil
 }
+
+// wrongSteps lists the diagnosis rules for behavior that Raft or the lab forbids. If two of them report the same
+// event, the earlier rule in the list wins.
+var wrongSteps = []*rule{
+	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
+	tailKept, wrongEntry, logGap, uncommitted, wrongSnapshot, unreadableSnapshot, entryLost, wrongRequest, matchTooHigh,
+	oldReply, leaderCommit, followerCommit, entryUnsaved, appliedEarly, voteUnsaved, voteForgotten, secondVote,
+	voteForOldLog, applyOrder, wrongCommand, startResult, termUnsaved,
+}
+
+// The list `stalls` holds the rules for behavior that a correct server may show for a while. These rules can explain
+// only a lack of progress. The order matters: each mistake can cause the mistakes that follow it in the list.
+var stalls = []*rule{
+	noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
+	commitIgnored, notApplied, notCommitted, sameRequest, notSent, leaderStands, silentLeader, earlyElection, stepsDown,
+	slowBackUp, sentAgain,
+}
+
+func (r *serviceRun) findCause() *Cause {
+	switch s := r.symptom; {
+	case s.Property == check.Memory:
+		return nil
+	case s.Property == check.LogSize:
+		return r.explainBy(applierStops)
+	case s.Mistake != nil:
+	case !isAboutOperations(s.Property):
+		return r.explainBy(serviceLaws...)
+	case len(r.operations) == 0:
+		r.symptom.Mistake = r.findSkippedSnapshot()
+	}
+	return r.explainBy(serviceRules...)
+}
+
+// serviceRules lists all rules for services, in the order in which they are tried. The rules in the last list look for
+// behavior that a correct service can show too, so they examine only the client operations that are involved in the
+// failure.
+var serviceRules = slices.Concat(serviceLaws, []*rule{raftSilent}, serviceWrongSteps,
+	[]*rule{sameNumbers, notStarted, lockTaken, answerSource, handlerLoops, clientWaits})
+
+// A serviceContext gives a rule access to the run of a service, and attributes the findings to that rule.
+type serviceContext struct {
+	*serviceRun
+	rule *rule
+}
+
+// serviceLaws lists the rules that check a law of a replicated service or of a lock. Each reports only a violation that
+// can cause the failure, so its finding is a wrong step even in a stall.
+var serviceLaws = []*rule{commandsDiffer, applierStops, entryShared, foreignResult, notAwaited, versionIgnored, lockFreed}
+
+// serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
+var serviceWrongSteps = slices.Concat([]*rule{noReply}, markRules)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/timeline"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -212,10 +213,10 @@ func (r *FailedRun) calledHandlers(pkg decls) decls {
 // showNode returns the source line of syntax node n in function d. The parameter `role` is the line's label.
 func (r *FailedRun) showNode(d *decl, n ast.Node, role i18n.Text) Line {
 	file, line, text := r.code.Line(n)
-	return Line{
+	return Line{CauseLine: grader.CauseLine{
 		File: file, Line: line, Function: d.Name, Text: shortLine(text), Role: role,
 		Server: max(0, r.Violation.Server), Time: r.Violation.Time,
-	}
+	}}
 }
 
 // showSignatures returns the first line of each function, up to maxLines lines.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 )
 
@@ -50,7 +51,7 @@ func TestOnlyAStackProvesThatTheHolderWaits(t *testing.T) {
 		"goroutine 7 [sync.Mutex.Lock]:\na.f(...)\n\ta.go:3": "runs while the lock is held",
 		"": "runs while the lock is held",
 	} {
-		if got := holderRole(code, stack, Line{File: "a.go", Line: 4}); got.En != want {
+		if got := holderRole(code, stack, Line{CauseLine: grader.CauseLine{File: "a.go", Line: 4}}); got.En != want {
 			t.Errorf("%q: got %q, want %q", stack, got.En, want)
 		}
 	}

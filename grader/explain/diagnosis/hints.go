@@ -2,31 +2,27 @@ package diagnosis
 
 import (
 	"cmp"
-	"slices"
 
-	"github.com/raftlab/raftlab/grader/explain/timeline"
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
-// Hints returns the hints for a failure, the most specific first. The parameter `general` lists the default hints for
-// the violated property. c may be nil.
-func Hints(general []i18n.Text, explanation *timeline.Explanation, c *Cause) []i18n.Text {
-	switch {
-	case c != nil && HasHint(c):
-		own := cmp.Or(c.hint, ruleNamed(c.Rule).hint)
-		others := slices.DeleteFunc(slices.Clone(general), func(h i18n.Text) bool { return h == own })
-		return slices.Insert(others, 0, own)
-	case explanation.Advice != nil:
-		return slices.Clone(explanation.Advice)
-	case !explanation.First.IsZero():
-		return slices.Concat([]i18n.Text{explanation.First}, general)
+// ownHint returns the hint of the rule that found c. It is empty if the rule has none, if c may be unrelated to the
+// failure, or if c is nil.
+func (c *Cause) ownHint() i18n.Text {
+	if c == nil || c.Kind == grader.CauseUnrelated || ruleNamed(c.Rule).hint.IsZero() {
+		return i18n.Text{}
 	}
-	return slices.Clone(general)
+	return cmp.Or(c.hint, ruleNamed(c.Rule).hint)
 }
 
-// HasHint reports whether there is a specific hint for the cause c. The hint comes from the diagnosis rule that found
-// c. It doesn't count if c may be unrelated to the failure.
-func HasHint(c *Cause) bool { return c.Kind != kindUnrelated && !ruleNamed(c.Rule).hint.IsZero() }
+// LimitHints returns as many of the hints as the lab allows.
+func LimitHints(lab *grader.Lab, hints []i18n.Text) []i18n.Text {
+	if lab.Hints < 0 { // there is no limit
+		return hints
+	}
+	return hints[:min(lab.Hints, len(hints))]
+}
 
 // The hints of the diagnosis rules. Each explains a requirement of Raft or of the lab, and claims nothing about the
 // run.

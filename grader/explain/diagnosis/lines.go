@@ -18,6 +18,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -192,7 +193,7 @@ func (r *replay) showPart(role i18n.Text, at int, part token.Pos) Line {
 }
 
 func lineOf(code *exectrace.Code, file string, line int, role i18n.Text) Line {
-	l := Line{File: file, Line: line, Text: shortLine(code.Text(file, line)), Role: role}
+	l := Line{CauseLine: grader.CauseLine{File: file, Line: line, Text: shortLine(code.Text(file, line)), Role: role}}
 	if s := code.At(file, line); s != nil {
 		l.Function = s.Function.Name.Name
 		l.Breakpoint = code.Breakpoint(s)
@@ -212,11 +213,14 @@ func shortLine(line string) string {
 	return string(text[:min(len(text), maxText)])
 }
 
-// firstLines returns the first n distinct lines, but no more than maxLines.
-func firstLines(n int, lines []Line) []Line {
-	var c Cause
-	c.addLines(lines)
-	return slices.Clip(c.Lines[:min(n, len(c.Lines))])
+// firstLines returns the first n distinct lines.
+func firstLines(n int, lines []Line) (first []Line) {
+	for _, l := range lines {
+		if len(first) < n && !slices.ContainsFunc(first, func(k Line) bool { return k.Place() == l.Place() }) {
+			first = append(first, l)
+		}
+	}
+	return slices.Clip(first)
 }
 
 // bootOf takes an event at index `at` of the execution trace. It returns the index of the same server's last crash

@@ -3,7 +3,11 @@ package diagnosis
 // This file finds other places in the student's code that make the same mistake as the cause of a failure. For
 // example, two RPC handlers may both forget to save the term.
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+)
 
 const (
 	maxOthers   = 2  // the maximum length of Cause.Others
@@ -12,7 +16,7 @@ const (
 
 // findOthers returns a Cause for each of a few other functions that make the same mistake as c. A "finding" is one
 // occurrence of a mistake in the run, and f is the occurrence that c describes.
-func (r *replay) findOthers(c *Cause, f *finding) (others []Cause) {
+func (r *replay) findOthers(c *Cause, f *finding) (others []grader.Cause) {
 	if c.Lines == nil {
 		return nil
 	}
@@ -21,10 +25,10 @@ func (r *replay) findOthers(c *Cause, f *finding) (others []Cause) {
 	named := slices.Clone(c.Lines)
 	// If there are too many findings, take an evenly spaced sample.
 	for i := 0; i < len(same) && len(others) < maxOthers; i += 1 + len(same)/maxExamined {
-		other := r.causeOf(same[i], kindUnrelated, same[i].lines())
+		other := r.causeOf(same[i], grader.CauseUnrelated, same[i].lines())
 		if other.Lines != nil && !sharesCode(other.Lines, named) {
 			other.Prints = nil
-			others = append(others, *other)
+			others = append(others, other.Cause)
 			named = append(named, other.Lines...)
 		}
 	}
@@ -41,8 +45,8 @@ func (f *finding) isSameMistake(first *finding) bool {
 }
 
 // sharesCode reports whether two lists of lines have a function in common. If so, a single fix may cover both.
-func sharesCode(lines, others []Line) bool {
-	return slices.ContainsFunc(lines, func(l Line) bool {
-		return slices.ContainsFunc(others, func(o Line) bool { return o.File == l.File && o.Function == l.Function })
+func sharesCode(lines, others []grader.CauseLine) bool {
+	return slices.ContainsFunc(lines, func(l grader.CauseLine) bool {
+		return slices.ContainsFunc(others, func(o grader.CauseLine) bool { return o.File == l.File && o.Function == l.Function })
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/roles"
@@ -15,38 +16,50 @@ import (
 // Panic explains a panic or an exit. `stop` holds the line at which the program stopped and its callers, as returned by
 // the function Stopped. The result is a copy for which AddPaths quotes the way to that line, or nil if the trace ends
 // too early.
-func Panic(t *exectrace.Trace, stop *Cause) *Cause {
+func Panic(t *exectrace.Trace, stop *grader.Cause) *Cause {
 	if t.Full {
 		return nil
 	}
+	return withLines(stop, tracedStack(t, stop))
+}
 
-	c := *stop
-	c.Lines = slices.Clone(stop.Lines)
-	if isFuncLine := t.At(c.Lines[0].File, c.Lines[0].Line) == nil; isFuncLine && len(c.Lines) > 1 {
+// withLines returns a copy of `stop` that has other lines.
+func withLines(stop *grader.Cause, lines []Line) *Cause {
+	c := &Cause{Cause: *stop}
+	c.Lines = nil
+	c.addLines(lines)
+	return c
+}
+
+// tracedStack returns the lines of `stop`. The first has its execution in the trace, if that can be found.
+func tracedStack(t *exectrace.Trace, stop *grader.Cause) (stack []Line) {
+	for _, l := range stop.Lines {
+		stack = append(stack, Line{CauseLine: l})
+	}
+	if isFuncLine := t.At(stack[0].File, stack[0].Line) == nil; isFuncLine && len(stack) > 1 {
 		// A stack overflows before the called function's first statement, so the call is the last one that ran.
-		c.Lines[1].Role = c.Lines[0].Role
-		c.Lines = c.Lines[1:]
+		stack[1].Role = stack[0].Role
+		stack = stack[1:]
 	}
 
-	first := &c.Lines[0]
+	first := &stack[0]
 	panicking := t.At(first.File, first.Line)
 	at := t.Last(stop.Server, t.Since(stop.Time), len(t.Marks)-1, func(s *statement) bool { return s == panicking })
 	if at >= 0 {
 		first.spot = activity.Spot{At: at, Part: t.PartOn(panicking, first.Line), IsFinal: true}
 	}
-	return &c
+	return stack
 }
 
 // BadIndex is like Panic, for an index that is out of range in Raft.
 //
 // If the server damaged its log earlier and panics while reading the log, BadIndex blames the code that did the
 // damage. Otherwise it adds one more source line: the assignment that probably produced the bad index.
-func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, stop *Cause) *Cause {
-	c := Panic(t, stop)
-	if c == nil {
+func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, stop *grader.Cause) *Cause {
+	if t.Full {
 		return nil
 	}
-	stack := c.Lines
+	stack := tracedStack(t, stop)
 	panicking, at := t.At(stack[0].File, stack[0].Line), stack[0].spot.At
 
 	r := newReplay(t, known, messageSchema, wrongSteps)
@@ -65,19 +78,17 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Sche
 		f := slices.MinFunc(damage, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
 		panics := stack[0]
 		panics.Role = i18n.New("later panics here", "之后在这里 panic")
-		return r.causeOf(f, kindWrong, append(firstLines(1, f.lines()), panics))
+		return r.causeOf(f, grader.CauseWrong, append(firstLines(1, f.lines()), panics))
 	}
 
-	c.Lines = nil
-	c.addLines(slices.Concat(firstLines(2, stack), r.showLastJump(stop), stack))
-	return c
+	return withLines(stop, slices.Concat(firstLines(2, stack), r.showLastJump(stop), stack))
 }
 
 // indexNames returns the names that a panicking line may have computed its bad index from: those between its square
 // brackets, and those in the arguments that its caller has passed. `lines` holds the line and its callers.
-func (r *replay) indexNames(lines []Line) (names []string) {
+func (r *replay) indexNames(lines []grader.CauseLine) (names []string) {
 	var operands []ast.Expr
-	for i, l := range firstLines(2, lines) {
+	for i, l := range lines[:min(2, len(lines))] {
 		s := r.At(l.File, l.Line)
 		if s == nil {
 			continue
@@ -112,7 +123,7 @@ func indexesIn(n ast.Node) []ast.Expr {
 
 // showLastJump looks at the numeric variables from which a bad index may come, and returns the latest assignment to any
 // of them. It skips increments by one, and variables that never change, such as rf.me.
-func (r *replay) showLastJump(stop *Cause) []Line {
+func (r *replay) showLastJump(stop *grader.Cause) []Line {
 	names := r.indexNames(stop.Lines)
 	var v variable
 	latest := version{At: -1}

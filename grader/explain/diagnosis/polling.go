@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -138,8 +139,8 @@ func (p *Polling) Cause() *Cause {
 
 	// With this name, the cause replaces the checker's remark about far too many wake-ups, which has no line.
 	worst := slices.MaxFunc(p.loops, func(a, b *pollingLoop) int { return cmp.Compare(a.wakeUps, b.wakeUps) })
-	c := newCause(ruleNamed(string(check.NoBusyLoop)), kindWaste, worst.line.Time, worst.line.Server)
-	c.Lines = []Line{worst.line}
+	c := newCause(ruleNamed(string(check.NoBusyLoop)), grader.CauseWaste, worst.line.Time, worst.line.Server)
+	c.addLines([]Line{worst.line})
 	c.What = i18n.Sprintf(
 		"Polling slows down the grading: a goroutine wakes up %d times per second. "+
 			"Let it sleep for 10 ms, or wait with a sync.Cond.",

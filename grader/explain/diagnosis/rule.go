@@ -59,6 +59,25 @@ type rule struct {
 	checkService func(r serviceContext) *finding
 }
 
+// A topic is a category of mistakes, or a bit set of such categories. Each diagnosis rule has topics, and so has each
+// property. A rule can explain the violation of a property only if the two share a topic.
+type topic int
+
+const (
+	terms      topic = 1 << iota // a term decreases or is lost
+	votes                        // a vote is wrong, or a server leads without being elected
+	logs                         // entries are stored, counted or committed wrongly
+	snapshots                    // a snapshot is wrong, outdated or lost
+	applying                     // a message on applyCh is wrong or out of order
+	starting                     // Start returns a wrong result
+	committing                   // an entry is applied before it is committed
+	leaderless                   // no leader is elected
+	unstable                     // a working leader is replaced
+	stuck                        // entries are not replicated, committed or applied
+	wasteful                     // replication takes too many RPCs or bytes
+	blocked                      // Make or Start doesn't return
+)
+
 // A condition examines one event on server s, and calls r.report if it detects the rule's mistake. It must not modify
 // the replay's model of the cluster.
 type condition[T any] func(r ruleContext, s *server, event T)
@@ -71,23 +90,6 @@ func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition
 			evaluate(ruleContext{r, rule}, s, event)
 		}
 	}
-}
-
-// wrongSteps lists the diagnosis rules for behavior that Raft or the lab forbids. If two of them report the same
-// event, the earlier rule in the list wins.
-var wrongSteps = []*rule{
-	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
-	tailKept, wrongEntry, logGap, uncommitted, wrongSnapshot, unreadableSnapshot, entryLost, wrongRequest, matchTooHigh,
-	oldReply, leaderCommit, followerCommit, entryUnsaved, appliedEarly, voteUnsaved, voteForgotten, secondVote,
-	voteForOldLog, applyOrder, wrongCommand, startResult, termUnsaved,
-}
-
-// The list `stalls` holds the rules for behavior that a correct server may show for a while. These rules can explain
-// only a lack of progress. The order matters: each mistake can cause the mistakes that follow it in the list.
-var stalls = []*rule{
-	noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
-	commitIgnored, notApplied, notCommitted, sameRequest, notSent, leaderStands, silentLeader, earlyElection, stepsDown,
-	slowBackUp, sentAgain,
 }
 
 // replayRules lists all rules that are checked during the replay of an execution trace.

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/roles"
@@ -63,7 +64,7 @@ func Stopped(code *exectrace.Code, stack string, server int, time sim.Time) *Cau
 		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
 		if lines := stackLines(code, callers, CallerRole, server, time); lines != nil {
 			lines[0].Role = i18n.New("stops here", "在这里停止")
-			c := newCause(stopped, kindStop, time, server)
+			c := newCause(stopped, grader.CauseStop, time, server)
 			c.addLines(lines)
 			return c
 		}
@@ -101,7 +102,7 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	}
 
 	lines := senders[0]
-	c := newCause(deadlock, kindStall, time, server)
+	c := newCause(deadlock, grader.CauseStall, time, server)
 	c.Stack = holderStack(dump, lines[0])
 	lines[0].Role = holderRole(code, c.Stack, lines[0])
 	c.addLines(slices.Concat(lines[:1], held, lines[1:]))
@@ -137,12 +138,12 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 		return nil
 	}
 
-	c := newCause(deadlock, kindStall, t.Time(lockedAt), server)
+	c := newCause(deadlock, grader.CauseStall, t.Time(lockedAt), server)
 	lockLines := r.show(roleLock, lockedAt)
 	last := r.findLatest(lockedAt, end)
 	if returnedAt := r.findReturnWithLock(lockedAt, last); returnedAt >= 0 {
 		c.Rule = lockKept.name
-		c.setKind(kindWrong)
+		c.setKind(grader.CauseWrong)
 		c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.",
 			"在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name)
 		c.addLines(append(r.show(roleReturns, returnedAt), lockLines...))
@@ -153,7 +154,7 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	c.Stack = holderStack(dump, reached)
 	if deferred := r.findDeferredUnlock(lockedAt, last); deferred >= 0 {
 		c.Rule = lockedTwice.name
-		c.setKind(kindWrong)
+		c.setKind(grader.CauseWrong)
 		c.What = i18n.Sprintf("On server %d, %s waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
 			"在服务器 %d 上，%s 在等待自己已经持有的锁。它用 defer 推迟的 Unlock 要到函数返回时才会执行。", server, lock.Function.Name.Name)
 		c.addLines(append(r.show(i18n.New("unlocks only when the function returns", "函数返回时才解锁"), deferred), lockLines...))
@@ -162,7 +163,7 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 
 	c.addLines(r.show(holderRole(t.Code, c.Stack, reached), last))
 	c.addLines(lockLines)
-	c.Lines[0].spot.IsFinal = true
+	c.spots[0].IsFinal = true
 	return c
 }
 
@@ -263,9 +264,9 @@ func Unexported(code *exectrace.Code, warning string, server int, time sim.Time)
 		return nil
 	}
 
-	c := newCause(unexported, kindWrong, time, server)
+	c := newCause(unexported, grader.CauseWrong, time, server)
 	c.What = i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
 		"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1])
-	c.Lines = []Line{declarationLine(code, m[1], fields[i].Pos())}
+	c.addLines([]Line{declarationLine(code, m[1], fields[i].Pos())})
 	return c
 }

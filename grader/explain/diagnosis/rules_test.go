@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/roles"
 	"github.com/raftlab/raftlab/internal/check"
@@ -522,9 +523,9 @@ func TestAChangeThatAPanicInterruptsIsNotJudged(t *testing.T) {
 				step(s)
 			}
 		})
-		stop := newCause(stopped, kindStop, s.now, 1)
-		stop.Lines = []Line{{File: "raft.go", Line: readsLog}}
-		if got := BadIndex(s.Trace(), scriptRoles(), nil, stop); got.Rule != want.name {
+		stop := newCause(stopped, grader.CauseStop, s.now, 1)
+		stop.Lines = []grader.CauseLine{{File: "raft.go", Line: readsLog}}
+		if got := BadIndex(s.Trace(), scriptRoles(), nil, stop.Stored()); got.Rule != want.name {
 			t.Errorf("got the rule %s (%v), want %s", got.Rule, got.What, want.name)
 		}
 	}
@@ -660,7 +661,7 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 		if got.Rule != c.rule.name {
 			t.Errorf("%s: Rule = %q, want %q", name, got.Rule, c.rule.name)
 		}
-		if want := either(c.sure, kindWrong, kindUnrelated); got.Kind != want {
+		if want := either(c.sure, grader.CauseWrong, grader.CauseUnrelated); got.Kind != want {
 			t.Errorf("%s: Kind = %q, want %q", name, got.Kind, want)
 		}
 	}
@@ -712,7 +713,7 @@ func TestCauseIsTheStepThatLedToTheViolation(t *testing.T) {
 		}, Symptom{check.CommitWithoutMajority, 0}},
 	} {
 		got := Find(afterElection(c.play).Trace(), scriptRoles(), nil, c.symptom)
-		if got == nil || got.Kind != kindWrong {
+		if got == nil || got.Kind != grader.CauseWrong {
 			t.Fatalf("%s: got %+v, want a wrong step", c.name, got)
 		}
 		g.Add(c.name, got.What.En)

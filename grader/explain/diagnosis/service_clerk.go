@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/timeline"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/source/callgraph"
@@ -45,7 +46,7 @@ type mismatch struct {
 }
 
 // findClerkResult looks for the last operation on the failed key whose result doesn't follow from its replies.
-func (r *FailedRun) findClerkResult(x *timeline.Explanation) *Cause {
+func (r *FailedRun) findClerkResult(x timeline.Explanation) *Cause {
 	failed := cmp.Or(r.loneOperation(), r.failedOperation(), r.abandonedOperation())
 	visible := r.visiblePuts()
 	for _, o := range slices.Backward(r.operationsNamed("Get", "Put")) {
@@ -176,10 +177,10 @@ func effectiveTry(tries []*timeline.Try, tookEffect bool) *timeline.Try {
 	return earlier[done]
 }
 
-// blameClerk returns the cause for a mismatch, and makes x show the RPCs that prove it.
-func (r *FailedRun) blameClerk(x *timeline.Explanation, o *operation, m *mismatch) *Cause {
-	x.Steps = r.Timeline.Follow(r.Violation, r.Messages, o, m.tries...)
-	cause := newCause(cmp.Or(m.rule, clerkResult), kindWrong, o.End, o.Node)
+// blameClerk returns the cause for a mismatch, with the RPCs that prove it.
+func (r *FailedRun) blameClerk(x timeline.Explanation, o *operation, m *mismatch) *Cause {
+	cause := newCause(cmp.Or(m.rule, clerkResult), grader.CauseWrong, o.End, o.Node)
+	cause.steps = r.Timeline.Follow(r.Violation, r.Messages, o, m.tries...)
 	cause.What = m.what
 	cause.hint = m.hint
 	if m.hint.IsZero() && m.rule == nil {

@@ -8,6 +8,7 @@ import (
 	"go/ast"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/timeline"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -30,9 +31,8 @@ var snapshotIndex = &rule{name: "snapshot-index", title: titleWrongSnapshot}
 
 var evidentRules = []*rule{clerkResult, missingMaybe, refusalReturned, leaderIdle, snapshotIndex}
 
-// Evident returns the cause of a service's failure if the operations and RPCs alone reveal it, and nil otherwise. It
-// may overwrite x.Steps or x.Advice to match the cause.
-func (r *FailedRun) Evident(x *timeline.Explanation) *Cause {
+// Evident returns the cause of a service's failure if the operations and RPCs alone reveal it, and nil otherwise.
+func (r *FailedRun) Evident(x timeline.Explanation) *Cause {
 	switch {
 	case r.Violation.Check == tester.SnapshotIndex:
 		return r.showSnapshotCall()
@@ -43,7 +43,7 @@ func (r *FailedRun) Evident(x *timeline.Explanation) *Cause {
 	case !r.hasWrongAnswer():
 		return nil
 	}
-	if c := r.findReturnedRefusal(x); c != nil {
+	if c := r.findReturnedRefusal(); c != nil {
 		return c
 	}
 	return r.findClerkResult(x)
@@ -64,7 +64,7 @@ func (r *FailedRun) showSnapshotCall() *Cause {
 		return nil
 	}
 
-	cause := newCause(snapshotIndex, kindWrong, r.Violation.Time, r.Violation.Server)
+	cause := newCause(snapshotIndex, grader.CauseWrong, r.Violation.Time, r.Violation.Server)
 	cause.addLines(lines)
 	return cause
 }
@@ -75,7 +75,7 @@ func (r *FailedRun) describeIdleLeader(l *timeline.IdleLeader) *Cause {
 	if l == nil || r.asksOneServer() {
 		return nil
 	}
-	cause := newCause(leaderIdle, kindStall, l.Time, l.Server)
+	cause := newCause(leaderIdle, grader.CauseStall, l.Time, l.Server)
 	cause.What = i18n.Sprintf(
 		"Server %d leads term %d without an entry of that term, and its heartbeats show uncommitted entries after index %d.",
 		"服务器 %d 是任期 %d 的领导者，却没有这个任期的条目，而它的心跳表明索引 %d 之后还有未提交的条目。", l.Server, l.Term, l.Commit)
@@ -83,7 +83,7 @@ func (r *FailedRun) describeIdleLeader(l *timeline.IdleLeader) *Cause {
 }
 
 // IsIdleLeader reports whether a service is stuck while its leader has no entry of its own term. c may be nil.
-func IsIdleLeader(c *Cause) bool { return c != nil && c.Rule == leaderIdle.name }
+func IsIdleLeader(c *grader.Cause) bool { return c != nil && c.Rule == leaderIdle.name }
 
 // triesForKey returns the RPCs of an operation. In a sharded service, it omits the RPCs to group 0, which only fetch
 // the configuration.
@@ -94,22 +94,24 @@ func (r *FailedRun) triesForKey(o *operation) []*timeline.Try {
 }
 
 // findReturnedRefusal looks for a clerk that returns ErrWrongLeader or ErrWrongGroup instead of retrying elsewhere.
-func (r *FailedRun) findReturnedRefusal(x *timeline.Explanation) *Cause {
+func (r *FailedRun) findReturnedRefusal() *Cause {
 	o := r.failedOperation()
 	clerk := r.clerk
+	var hint i18n.Text
 	switch {
 	case o == nil:
 		return nil
 	case o.Err == "ErrWrongLeader":
 		clerk = firstOf(r.group, r.clerk)
-		x.Advice = []i18n.Text{hintNextServer}
+		hint = hintNextServer
 	case o.Err == "ErrWrongGroup":
-		x.Advice = []i18n.Text{hintQueryAgain}
+		hint = hintQueryAgain
 	default:
 		return nil
 	}
 
-	cause := newCause(refusalReturned, kindWrong, o.End, o.Node)
+	cause := newCause(refusalReturned, grader.CauseWrong, o.End, o.Node)
+	cause.hints = []i18n.Text{hint}
 	cause.What = i18n.Sprintf("Client %d returns %s from %s, instead of trying again.", "客户端 %[1]d 从 %[3]s 返回了 %[2]s，而没有重试。",
 		o.Node-r.Servers, o.Err, o.Name)
 	cause.addLines(r.showReturns(clerk, o, false))

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -38,7 +38,7 @@ const minHandlerWait = 500 * sim.Millisecond
 
 // FindStuckHandler returns a cause if the trace shows why the handlers on the stuck server get no results. Otherwise it
 // returns nil.
-func FindStuckHandler(t *exectrace.Trace, stuck activity.Activity, s ServiceSymptom) *Cause {
+func FindStuckHandler(t *exectrace.Trace, stuck grader.Activity, s ServiceSymptom) *Cause {
 	r := newServiceRun(t, s)
 	if c := r.explainBy(applierStops); c != nil {
 		return c
@@ -173,7 +173,7 @@ func (r *serviceRun) explainTimeouts(retries []*proposal) *Cause {
 }
 
 func (r *serviceRun) stallAt(p *proposal, rule *rule, what i18n.Text, lines ...[]Line) *Cause {
-	cause := newCause(rule, kindStall, r.Time(p.start), p.server)
+	cause := newCause(rule, grader.CauseStall, r.Time(p.start), p.server)
 	cause.What = what
 	cause.addLines(slices.Concat(lines...))
 	return cause

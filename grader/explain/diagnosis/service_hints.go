@@ -13,15 +13,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/timeline"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/courseyear"
 )
 
-// FitHints stores more specific hints in x.Advice if the default hints for the violated property don't suit this run.
+// FitHints returns x with more specific hints if the default hints for the violated property don't suit this run.
 // `measured` is the amount that exceeded a budget, or 0.
-func (r *FailedRun) FitHints(x *timeline.Explanation, measured int) {
+func (r *FailedRun) FitHints(x timeline.Explanation, measured int) timeline.Explanation {
 	var hints []i18n.Text
 	unsure := r.panicAfterRepeatedPut()
 	switch {
@@ -54,14 +55,15 @@ func (r *FailedRun) FitHints(x *timeline.Explanation, measured int) {
 		x.Advice = hints
 		x.Method = ""
 	}
+	return x
 }
 
-// IsGeneralHint reports whether the first hint for a failure with the cause c says nothing about this particular run. c
+// isGeneralHint reports whether the first hint for a failure with the cause c says nothing about this particular run. c
 // may be nil.
-func IsGeneralHint(hint i18n.Text, c *Cause) bool {
+func isGeneralHint(hint i18n.Text, c *grader.Cause) bool {
 	// The hint for damage names only its most common reason. For example, an Append also takes effect twice without any
 	// retry, if the service changes a log entry and replays it.
-	return (c != nil && IsDamage(c)) || hint == hintSameCommands
+	return c.Is(grader.CauseDamage) || hint == hintSameCommands
 }
 
 // clerkFrame matches a method of a clerk in a stack.

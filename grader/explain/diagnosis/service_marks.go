@@ -5,6 +5,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/keyhistory"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -89,9 +90,9 @@ func markRule(name string, kind keyhistory.MistakeKind, title title, what, hint 
 
 // IsFromHistory reports whether a cause is a row in the history of a key, and that row shows the same lines. c may be
 // nil.
-func IsFromHistory(c *Cause) bool {
+func IsFromHistory(c *grader.Cause) bool {
 	// Only a line that the row lacks has a label.
-	hasLabel := func(l Line) bool { return !l.Role.IsZero() }
+	hasLabel := func(l grader.CauseLine) bool { return !l.Role.IsZero() }
 	return c != nil && slices.Contains(markRules, ruleNamed(c.Rule)) && !slices.ContainsFunc(c.Lines, hasLabel)
 }
 

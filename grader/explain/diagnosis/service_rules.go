@@ -14,25 +14,6 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
-var serviceWrongSteps = slices.Concat([]*rule{noReply}, markRules)
-
-// serviceLaws lists the rules that check a law of a replicated service or of a lock. Each reports only a violation that
-// can cause the failure, so its finding is a wrong step even in a stall.
-var serviceLaws = []*rule{commandsDiffer, applierStops, entryShared, foreignResult, notAwaited, versionIgnored, lockFreed}
-
-// serviceRules lists all rules for services, in the order in which they are tried. The rules in the last list look for
-// behavior that a correct service can show too, so they examine only the client operations that are involved in the
-// failure.
-var serviceRules = slices.Concat(serviceLaws, []*rule{raftSilent}, serviceWrongSteps,
-	[]*rule{sameNumbers, notStarted, lockTaken, answerSource, handlerLoops, clientWaits})
-
-// A serviceContext gives a rule access to the run of a service, and attributes the findings to that rule.
-type serviceContext struct {
-	*serviceRun
-	rule *rule
-}
-
 // newFinding returns a finding with the message `what`. `at` is the index of the mistake in the execution trace. The
 // lists of source lines are concatenated.
 func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *finding {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/keyhistory"
 	"github.com/raftlab/raftlab/grader/explain/roles"
@@ -57,21 +58,6 @@ func FindInService(t *exectrace.Trace, s ServiceSymptom) (c *Cause, againstRaft 
 	return r.findCause(), r.describeOddDelivery()
 }
 
-func (r *serviceRun) findCause() *Cause {
-	switch s := r.symptom; {
-	case s.Property == check.Memory:
-		return nil
-	case s.Property == check.LogSize:
-		return r.explainBy(applierStops)
-	case s.Mistake != nil:
-	case !isAboutOperations(s.Property):
-		return r.explainBy(serviceLaws...)
-	case len(r.operations) == 0:
-		r.symptom.Mistake = r.findSkippedSnapshot()
-	}
-	return r.explainBy(serviceRules...)
-}
-
 // explainBy returns the cause that the first matching rule finds, or nil.
 func (r *serviceRun) explainBy(rules ...*rule) *Cause {
 	for _, rule := range rules {
@@ -92,26 +78,28 @@ func (r *serviceRun) explainBy(rules ...*rule) *Cause {
 }
 
 // kindOf returns the Cause.Kind for a finding of a rule.
-func (r *serviceRun) kindOf(rule *rule) string {
+func (r *serviceRun) kindOf(rule *rule) grader.CauseKind {
 	stalled, isMark := r.symptom.Property == check.ClientProgress, slices.Contains(markRules, rule)
 	switch isWrong := slices.Contains(serviceWrongSteps, rule); {
 	case slices.Contains(serviceLaws, rule):
-		return kindWrong
+		return grader.CauseWrong
 	case !isWrong && stalled:
-		return kindStall
+		return grader.CauseStall
 	case !isWrong:
-		return kindAnswer
+		return grader.CauseAnswer
 	case isMark && r.symptom.Mistake.Kind.IsDamage():
-		return kindDamage
+		return grader.CauseDamage
 	case stalled && !(isMark && r.symptom.Groups > 1):
 		// Nothing links the step to the stall. In a sharded service, a mark is about the stuck shard.
-		return kindUnrelated
+		return grader.CauseUnrelated
 	}
-	return kindWrong
+	return grader.CauseWrong
 }
 
 // BreaksLaw reports whether a cause is the violation of a law of a service. c may be nil.
-func BreaksLaw(c *Cause) bool { return c != nil && slices.Contains(serviceLaws, ruleNamed(c.Rule)) }
+func BreaksLaw(c *grader.Cause) bool {
+	return c != nil && slices.Contains(serviceLaws, ruleNamed(c.Rule))
+}
 
 // A serviceRun is the execution trace of a service, indexed by client operation.
 type serviceRun struct {

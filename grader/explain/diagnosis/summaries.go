@@ -3,13 +3,14 @@ package diagnosis
 import (
 	"cmp"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Summarize describes a cause without the details of its run, for a report about many programs. Causes with the same
 // id are the same mistake. The id is "" if c is nil, or only shows where the program failed. The hint may be empty.
-func Summarize(c *Cause) (id string, title, hint i18n.Text) {
-	r := ruleNamed(cmp.Or(c, new(Cause)).Rule)
+func Summarize(c *grader.Cause) (id string, title, hint i18n.Text) {
+	r := ruleNamed(cmp.Or(c, new(grader.Cause)).Rule)
 	if r.title.en == "" {
 		return "", i18n.Text{}, i18n.Text{}
 	}

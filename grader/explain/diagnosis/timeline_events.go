@@ -14,16 +14,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/roles"
-	"github.com/raftlab/raftlab/grader/explain/timeline"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // AddCode returns a copy of a timeline's events, annotated with their source lines and the variables that they
 // changed. Events after the end of the execution trace are left unchanged.
-func AddCode(t *exectrace.Trace, events []timeline.TimelineEvent) []timeline.TimelineEvent {
+func AddCode(t *exectrace.Trace, events []grader.TimelineEvent) []grader.TimelineEvent {
 	r := newReplay(t, new(roles.Roles), nil, nil)
 	events = slices.Clone(events)
 	for i, event := range events {
@@ -36,7 +36,7 @@ func AddCode(t *exectrace.Trace, events []timeline.TimelineEvent) []timeline.Tim
 
 // addCode fills in the source line and the changed variables of one timeline event. The parameter `at` is the event's
 // index in the execution trace.
-func (r *replay) addCode(event *timeline.TimelineEvent, at int) {
+func (r *replay) addCode(event *grader.TimelineEvent, at int) {
 	rec := r.Record(at)
 	code := -1
 	changes := []string(nil)

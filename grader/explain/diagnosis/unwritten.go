@@ -3,7 +3,7 @@ package diagnosis
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/explain/timeline"
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -21,7 +21,6 @@ type missingFeature struct {
 	// uncalled are functions that would do the job if they were called.
 	uncalled decls
 
-	part timeline.Parts // the part of Raft that the feature belongs to, or 0
 	// explainsFault is set if the missing feature can also explain a panic or a deadlock. Otherwise, the stack trace
 	// is the better explanation for such a failure.
 	explainsFault bool
@@ -37,23 +36,21 @@ var unwritten = &rule{
 }
 
 // Unwritten checks whether the run failed because the student hasn't written some feature yet. It returns a Cause that
-// describes the first such feature, or nil. If it finds one, it also replaces the hints in x.Advice, which addressed
-// only a symptom.
-func (r *FailedRun) Unwritten(x *timeline.Explanation) *Cause {
+// describes the first such feature, or nil.
+func (r *FailedRun) Unwritten() *Cause {
 	feature := r.firstMissingFeature()
 	if feature == nil {
 		return nil
 	}
 
-	x.Missing = feature.part
-	x.Method = ""
-	x.Advice = []i18n.Text{i18n.Sprintf("Write this next: %v", "下一步请写：%v", feature.advice)}
+	hint := i18n.Sprintf("Write this next: %v", "下一步请写：%v", feature.advice)
 	if r.Service && feature.functions[0].Package == "raft" {
-		x.Advice[0] = i18n.Sprintf("%v To work on the service before your Raft is done, add --raft reference.",
-			"%v如果想在 Raft 完成之前先写服务，请加上 --raft reference。", x.Advice[0])
+		hint = i18n.Sprintf("%v To work on the service before your Raft is done, add --raft reference.",
+			"%v如果想在 Raft 完成之前先写服务，请加上 --raft reference。", hint)
 	}
 
-	c := newCause(unwritten, kindUnwritten, r.Violation.Time, max(0, r.Violation.Server))
+	c := newCause(unwritten, grader.CauseUnwritten, r.Violation.Time, max(0, r.Violation.Server))
+	c.hints = []i18n.Text{hint} // any other hint would address only a symptom
 	c.What = feature.message
 	if feature.lines == nil {
 		feature.lines = r.showSignatures(feature.functions, i18n.Text{})
@@ -62,9 +59,6 @@ func (r *FailedRun) Unwritten(x *timeline.Explanation) *Cause {
 	c.addLines(r.showSignatures(feature.uncalled, i18n.New("never runs", "从不运行")))
 	return c
 }
-
-// IsUnwritten reports whether a cause is missing code. c may be nil.
-func IsUnwritten(c *Cause) bool { return c != nil && c.Kind == kindUnwritten }
 
 func (r *FailedRun) firstMissingFeature() *missingFeature {
 	var finders []featureCheck
@@ -105,11 +99,4 @@ func firstOf(lists ...decls) decls {
 		}
 	}
 	return nil
-}
-
-// Work records the parts of Raft, such as elections or persistence, that were active in a failed run (Seen), and the
-// part that is not written yet (Missing).
-type Work struct {
-	Seen    timeline.Parts `json:"seen"`
-	Missing timeline.Parts `json:"missing,omitempty"`
 }

@@ -99,7 +99,7 @@ func lacksElections(r *FailedRun) *missingFeature {
 	}
 
 	return &missingFeature{
-		part: timeline.Elections, functions: firstOf(background.Named("ticker"), r.entry.constructor),
+		functions: firstOf(background.Named("ticker"), r.entry.constructor),
 		message: i18n.Sprintf("No server asks for votes yet: nothing that %s starts sends RequestVote.",
 			"还没有服务器请求投票：%s 启动的代码都不发送 RequestVote。", r.constructorName()),
 		advice: i18n.Sprintf("%s starts a goroutine that waits for a random election timeout. If the server hears from no "+
@@ -111,7 +111,7 @@ func lacksElections(r *FailedRun) *missingFeature {
 
 func lacksVoting(r *FailedRun) *missingFeature {
 	return &missingFeature{
-		part: timeline.Voting, functions: r.calledHandlers(r.raft).Named("RequestVote").Stubs(),
+		functions: r.calledHandlers(r.raft).Named("RequestVote").Stubs(),
 		message: i18n.New("Servers ask for votes, but the RequestVote handler is not written yet.",
 			"服务器在请求选票，但 RequestVote 处理函数还没有写。"),
 		advice: i18n.New("the RequestVote handler says yes to the first candidate of a term, and remembers that vote. The "+
@@ -180,7 +180,7 @@ func lacksCounting(r *FailedRun) *missingFeature {
 	}
 
 	return &missingFeature{
-		part: timeline.Voting, functions: r.requestBuilders(handler[0]),
+		functions: r.requestBuilders(handler[0]),
 		message: i18n.Sprintf("Candidates ask for votes, but don't count them yet: they never read %s.",
 			"候选人在请求选票，但还没有计票：它们从不读取 %s。", answers[0]),
 		advice: i18n.New("the candidate counts the granted votes, including its own. With more than half of all servers, it "+
@@ -276,7 +276,6 @@ func lacksStart(r *FailedRun) *missingFeature {
 		return len(params) == 1 && (params[0].Names == nil || !decls{d}.Mentions(params[0].Names[0].Name))
 	}
 	return &missingFeature{
-		part:      timeline.Commands,
 		functions: r.entry.start.Where(func(d *decl) bool { return d.IsStub() || ignoresCommand(d) }),
 		message:   i18n.Sprintf("%s doesn't add its command to the log yet.", "%s 还没有把命令加入日志。", name),
 		advice: i18n.Sprintf("on the leader, %s adds the command to the log and returns its index, the term and true. On any "+
@@ -401,8 +400,8 @@ func lacksPersist(r *FailedRun) *missingFeature {
 	}
 
 	missing := &missingFeature{
-		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.entry.constructor),
-		message: i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
+		functions: firstOf(r.raftMethod("persist"), r.entry.constructor),
+		message:   i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
 		advice: i18n.Sprintf("persist saves the term, the vote and the log. Call it whenever one of them changes. %s reads them "+
 			"back with readPersist.",
 			"persist 保存任期、投票和日志。它们之中任何一个改变时都要调用它。%s 再用 readPersist 把它们读回来。", r.constructorName()),
@@ -419,7 +418,6 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 	}
 
 	missing := &missingFeature{
-		part: timeline.Persistence,
 		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.",
 			"有服务器重启了，但 Raft 还不会读回已保存的状态。"),
 		advice: i18n.Sprintf("%s passes the result of ReadRaftState to readPersist. That decodes the term, the vote and the log, "+
@@ -441,8 +439,8 @@ func lacksCompaction(r *FailedRun) *missingFeature {
 		return nil
 	}
 	return &missingFeature{
-		part: timeline.Compaction, functions: r.raftMethod("Snapshot").Stubs(),
-		message: i18n.New("Raft's Snapshot is not written yet, so the log only grows.", "Raft 的 Snapshot 还没有写，所以日志只增不减。"),
+		functions: r.raftMethod("Snapshot").Stubs(),
+		message:   i18n.New("Raft's Snapshot is not written yet, so the log only grows.", "Raft 的 Snapshot 还没有写，所以日志只增不减。"),
 		advice: i18n.New("Snapshot removes the entries up to its index from the log, and saves the snapshot together with the state.",
 			"Snapshot 从日志里删掉截至该索引的条目，并把快照和状态一起保存。"),
 	}

@@ -33,7 +33,7 @@ func failedRun(broken check.Property, sources ...string) *FailedRun {
 // none if `want` is empty.
 func checkMissing(t *testing.T, r *FailedRun, want string) {
 	t.Helper()
-	switch c := r.Unwritten(new(timeline.Explanation)); {
+	switch c := r.Unwritten(); {
 	case (c == nil) != (want == ""):
 		t.Errorf("got the cause %+v, want %q", c, want)
 	case c != nil:
@@ -186,7 +186,7 @@ func TestOnlyARoleIsLabeledAsBecomingLeader(t *testing.T) {
 		source := strings.Replace(sketchedRaft, `rf.role = "leader"; rf.lead()`, statement, 1)
 		r := failedRun(check.Agreement, source+"const Leader = 2")
 		elected(r)
-		if got := r.Unwritten(new(timeline.Explanation)).Lines[0].Role.En == "becomes the leader"; got != want {
+		if got := r.Unwritten().Lines[0].Role.En == "becomes the leader"; got != want {
 			t.Errorf("%s: labeled is %t", statement, got)
 		}
 	}

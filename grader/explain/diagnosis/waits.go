@@ -5,6 +5,7 @@ package diagnosis
 // that ran.
 
 import (
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -39,7 +40,7 @@ func (r *replay) describeWait(at int, usual i18n.Text) i18n.Text {
 		return usual
 	}
 	for _, w := range activity.Waits(r.Code, r.Stacks[int(r.Marks[at].Server)]) {
-		if w.Kind == activity.OnNilChannel && r.At(w.At.File, w.At.Line) == s {
+		if w.Kind == grader.OnNilChannel && r.At(w.At.File, w.At.Line) == s {
 			return w.State
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 )
 
@@ -30,7 +31,7 @@ func (r *run) isWrongAlone() bool {
 
 // describeAlone returns the history for an operation that is wrong alone. Its only other row is the last change in the
 // group that answered, such as the freezing of the shard.
-func (b *builder) describeAlone() *History {
+func (b *builder) describeAlone() *grader.KeyHistory {
 	r := b.failedRow()
 	rows := []*row{r}
 	if c := r.call; c != nil {
@@ -42,7 +43,7 @@ func (b *builder) describeAlone() *History {
 	}
 
 	b.rows = rows
-	return &History{Title: b.title(), Rows: b.format(&finding{row: r})}
+	return &grader.KeyHistory{Title: b.title(), Rows: b.format(&finding{row: r})}
 }
 
 // findReplyWrite returns the last assignment in the function that handles a request, which usually fills in the reply.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -36,13 +37,13 @@ func (b *builder) failedRow() *row {
 }
 
 // finish returns the history around the row of f. If f is nil, that is the row of the failing operation.
-func (b *builder) finish(f *finding) *History {
+func (b *builder) finish(f *finding) Finding {
 	if f == nil {
 		f = &finding{row: b.failedRow()}
 		b.source = b.findSource()
 	}
 	if f.row == nil {
-		return nil
+		return Finding{}
 	}
 	if f.row.change != nil {
 		f.row.call = b.findRequestFor(f.row)
@@ -69,16 +70,17 @@ func (b *builder) finish(f *finding) *History {
 	})
 	b.describeChanges()
 
-	h := &History{Title: b.title()}
+	h := &grader.KeyHistory{Title: b.title()}
+	var fact i18n.Text
 	switch {
 	case f.kind.IsWrongStep():
 		h.Heading = i18n.Sprintf("A rule is broken, at %s", "违反了一条规则（%s）", seconds(b.Time(f.row.at)))
 	case !f.reason.IsZero():
-		h.fact = capitalize(f.reason)
+		fact = capitalize(f.reason)
 	case b.onlyWaits(b.failed):
-		h.fact = b.describeStages(b.failed)
-		if !h.fact.IsZero() {
-			f.row.details = append(f.row.details, h.fact)
+		fact = b.describeStages(b.failed)
+		if !fact.IsZero() {
+			f.row.details = append(f.row.details, fact)
 		}
 	}
 	h.Rows = b.format(f)
@@ -86,7 +88,7 @@ func (b *builder) finish(f *finding) *History {
 		h.Notes = []i18n.Text{i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",
 			"历史记录到 %s 为止。到 %s 时，这个操作仍在等待。", seconds(b.End), seconds(b.failure.Time))}
 	}
-	return h
+	return Finding{History: h, Fact: fact}
 }
 
 // findRequestFor returns the request behind a change, if the server is handling just one that can have caused it.
@@ -222,7 +224,7 @@ func (b *builder) choose(focus *row, n int) []*row {
 }
 
 // format converts the rows. It quotes the code of f's row and of b.source. Other rows get one statement's place.
-func (b *builder) format(f *finding) (rows []Row) {
+func (b *builder) format(f *finding) (rows []grader.KeyRow) {
 	short, detailed := b.choose(f.row, focusedRows), b.choose(f.row, detailedRows)
 	if f.reason.IsZero() {
 		short = b.choose(f.row, plainRows)
@@ -235,7 +237,7 @@ func (b *builder) format(f *finding) (rows []Row) {
 			continue
 		}
 
-		out := Row{
+		out := grader.KeyRow{
 			Time: b.Time(r.at), Server: r.node, Who: r.who, What: r.what, Details: r.details,
 			Omitted: omitted, Minor: !slices.Contains(short, r),
 		}
@@ -255,7 +257,7 @@ func (b *builder) format(f *finding) (rows []Row) {
 		} else if r.operation != nil && r.operation.end >= 0 {
 			out.Details = nil // the reply would repeat the result
 		} else if len(r.code) > 0 {
-			out.Lines = []Line{b.lineAt(r.code[0])}
+			out.Lines = []grader.KeyLine{b.lineAt(r.code[0])}
 		}
 		rows = append(rows, out)
 	}
@@ -263,8 +265,8 @@ func (b *builder) format(f *finding) (rows []Row) {
 }
 
 // rankFirst gives the rank 1 to the line that a sentence is about. The other lines of a row begin at 2.
-func rankFirst(lines []Line, subject Line) {
-	if i := slices.IndexFunc(lines, func(l Line) bool { return l.Place() == subject.Place() && !l.IsDetail }); i >= 0 {
+func rankFirst(lines []grader.KeyLine, subject grader.KeyLine) {
+	if i := slices.IndexFunc(lines, func(l grader.KeyLine) bool { return l.Place() == subject.Place() && !l.IsDetail }); i >= 0 {
 		lines[i].Rank = 1
 	}
 }
@@ -276,20 +278,20 @@ func capitalize(t i18n.Text) i18n.Text {
 	return t
 }
 
-func (r *run) lineAt(at int) Line {
+func (r *run) lineAt(at int) grader.KeyLine {
 	s := r.Statement(at)
 	file, line := r.Position(s.Node.Pos())
-	return Line{File: file, Line: line, Function: s.Function.Name.Name}
+	return grader.KeyLine{File: file, Line: line, Function: s.Function.Name.Name}
 }
 
 // quoteLine returns the statement at a position with its text, but without the path around it.
-func (r *run) quoteLine(at int) []Line {
+func (r *run) quoteLine(at int) []grader.KeyLine {
 	if at < 0 {
 		return nil
 	}
 	l := r.lineAt(at)
 	l.Text = shorten(r.Text(l.File, l.Line), maxCode)
-	return []Line{l}
+	return []grader.KeyLine{l}
 }
 
 // maxCode is the maximum length of a line of code, which is untrusted.
@@ -297,22 +299,22 @@ const maxCode = 200
 
 // addCode gives a row the whole paths through the statements at the given positions. c is the request that they handle,
 // or nil.
-func (s *scope) addCode(out *Row, code []int, c *call) {
+func (s *scope) addCode(out *grader.KeyRow, code []int, c *call) {
 	var spots []activity.Spot
 	for _, at := range code {
 		spots = append(spots, activity.Spot{At: at, Part: s.Statement(at).Node.Pos()})
 	}
 
-	operands := map[activity.SourceLine][]i18n.Text{}
+	operands := map[grader.SourceLine][]i18n.Text{}
 	q := activity.Query{Servers: s.failure.Servers, Decode: s.failure.Decode}
-	q.OnQuote = func(l activity.SourceLine, at int) { operands[l] = s.describeOperands(at, c) }
+	q.OnQuote = func(l grader.SourceLine, at int) { operands[l] = s.describeOperands(at, c) }
 	for i, p := range activity.Quote(s.Trace, q, spots...) {
 		for _, l := range p.Lines {
 			values := operands[l]
 			if outcome, _, _ := strings.Cut(l.Values, ","); outcome == "true" || outcome == "false" {
 				values = append([]i18n.Text{i18n.Verbatim(outcome)}, values...)
 			}
-			out.Lines = append(out.Lines, Line{
+			out.Lines = append(out.Lines, grader.KeyLine{
 				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Path: i,
 				Indent: l.Indent, Rank: l.Rank + 1, IsDetail: l.IsDetail, Values: i18n.Join(values, comma),
 			})

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -243,7 +244,7 @@ func (s *scope) findLastDecision(ran []int) []int {
 
 // addAppliedCode gives a row the code with which a server of the controller applied the operation o. The path leads to
 // the statement that wrote the configuration, if there is one.
-func (s *scope) addAppliedCode(out *Row, o *operation) {
+func (s *scope) addAppliedCode(out *grader.KeyRow, o *operation) {
 	// Only the first delivery of a retried command has an effect.
 	var d *delivery
 	for _, c := range o.calls {

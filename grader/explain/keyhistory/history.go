@@ -23,9 +23,9 @@ package keyhistory
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/check"
@@ -34,58 +34,15 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// A History lists what happened to one key and to its shard.
-type History struct {
-	Title i18n.Text `json:"title"`
-	Rows  []Row     `json:"rows"` // oldest first
-	// Heading goes above the marked row's sentence. Without a Heading, the row's Mark is only a phrase.
-	Heading i18n.Text `json:"heading,omitzero"`
-	// Notes follow the rows in a detailed report.
-	Notes []i18n.Text `json:"notes,omitempty"`
-
-	fact i18n.Text
+// A Finding is the result of Build. Each field may be empty.
+type Finding struct {
+	History *grader.KeyHistory
+	// Fact is the sentence about the row that conflicts with the failing operation, if no row has a Mark. Without such a
+	// row, it tells how far a stuck or slow operation got.
+	Fact i18n.Text
+	// Mistake is the first mistake in the history.
+	Mistake *Mistake
 }
-
-// Fact returns the sentence about the row that conflicts with the failing operation, if no row has a Mark. Without such a
-// row, it tells how far a stuck or slow operation got. It is empty if h is nil, or if neither is known.
-func Fact(h *History) i18n.Text { return cmp.Or(h, new(History)).fact }
-
-// A Row is one event of a History.
-type Row struct {
-	Time   sim.Time  `json:"time"`
-	Server int       `json:"server"` // the node on which the event first happened
-	Who    i18n.Text `json:"who"`    // such as "group 1" or "client 0"
-	What   i18n.Text `json:"what"`
-	// Mark describes the wrong step that this row shows. At most one row has a Mark.
-	Mark    i18n.Text   `json:"mark,omitzero"`
-	Details []i18n.Text `json:"details,omitempty"`
-	Lines   []Line      `json:"lines,omitempty"`
-	// Omitted is the number of rows that were left out just before this one.
-	Omitted int `json:"omitted,omitempty"`
-	// Minor is set if only a detailed report shows the row.
-	Minor bool `json:"minor,omitempty"`
-}
-
-// A Line is a line of the student's code that ran for a Row.
-type Line struct {
-	File     string `json:"file"`
-	Line     int    `json:"line"`
-	Function string `json:"function"`
-	// Text is the code. Only the row that explains the failure has it, or else the answer and the change before it.
-	Text string `json:"text,omitempty"`
-	// Path numbers the paths of a row from 0, because their lines share one list.
-	Path int `json:"path,omitempty"`
-	// Indent, Rank and IsDetail are those of an activity.SourceLine. But only the statement that the history's sentence
-	// is about has the Rank 1.
-	Indent   int  `json:"indent,omitempty"`
-	Rank     int  `json:"rank,omitempty"`
-	IsDetail bool `json:"isDetail,omitempty"`
-	// Values tells how a condition turned out, as in "true, request's Num=5, Config.Num=6".
-	Values i18n.Text `json:"values,omitzero"`
-}
-
-// Place returns the file and the line, such as kv/server.go:42.
-func (l Line) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
 
 // A Mistake is an event that no correct service shows.
 type Mistake struct {
@@ -136,21 +93,21 @@ type Failure struct {
 	Decode          func(message []byte) []payload.Value
 }
 
-// Build returns the history of the key that a failure is about, and the first mistake in it. Either may be nil.
+// Build finds the history of the key that a failure is about, and the first mistake in it.
 // There is no history if the failure is about a lock, or if the trace ends before the failing operation. For a stuck
 // operation, its beginning is enough.
-func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
+func Build(t *exectrace.Trace, f Failure) Finding {
 	r := newRun(t, f)
 	s := &scope{run: r, shard: -1, variables: map[string]*variable{}, constants: activity.FindConstants(r.Code)}
 	switch {
 	case f.Property == check.Memory:
-		return s.describeGrowth(), nil
+		return Finding{History: s.describeGrowth()}
 	case !r.isSharded() && f.Property == check.LogSize:
-		return s.describeLargeSnapshot(), nil
+		return Finding{History: s.describeLargeSnapshot()}
 	case !r.isSharded() && f.Property == check.ShardAssignment:
-		return s.listControllerCalls(), nil
+		return Finding{History: s.listControllerCalls()}
 	case !s.followFailure():
-		return nil, nil
+		return Finding{}
 	}
 
 	b := &builder{scope: s, lost: s.findLostWrite()}
@@ -163,20 +120,22 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	focus, mistake := b.findFirstMistake()
 	switch {
 	case f.Property == check.LogSize:
-		return b.finish(b.describeLeftover()), nil
+		return b.finish(b.describeLeftover())
 	case r.failed == nil || (t.Full && f.Stuck == 0):
-		return nil, mistake
+		return Finding{Mistake: mistake}
 	case t.Full && mistake == nil && t.End <= f.StuckSince:
 		// A clerk that retries without a pause has filled the trace. Its rows are true, but the operation still had a
 		// reason to wait at their end, so none of them conflicts with it.
 	case focus == nil && r.isWrongAlone():
-		return b.describeAlone(), nil
+		return Finding{History: b.describeAlone()}
 	case mistake == nil:
 		focus = cmp.Or(b.findFact(), focus)
 	case f.Property == check.ClientProgress && !r.isSharded():
 		focus.kind = Unknown // without shards, nothing links the state of a key to a stall
 	}
-	return b.finish(focus), mistake
+	found := b.finish(focus)
+	found.Mistake = mistake
+	return found
 }
 
 // A builder collects the rows of a history.

@@ -21,7 +21,8 @@ type historyCase struct {
 
 func (c historyCase) check(t *testing.T, s *script) {
 	c.play(s)
-	h, m := Build(s.Trace(), s.failure)
+	found := Build(s.Trace(), s.failure)
+	h, m := found.History, found.Mistake
 
 	got := Unknown
 	if m != nil {
@@ -30,12 +31,13 @@ func (c historyCase) check(t *testing.T, s *script) {
 	if got != c.want || h == nil {
 		t.Fatalf("got the mistake %d, want %d, with the history %+v", got, c.want, h)
 	}
-	golden.Check(t, "testdata/"+c.name+".txt", formatHistory(h, "en")+"\n"+formatHistory(h, "zh")+formatCode(s, m))
+	golden.Check(t, "testdata/"+c.name+".txt", formatHistory(found, "en")+"\n"+formatHistory(found, "zh")+formatCode(s, m))
 }
 
 // formatHistory prints all texts of a history. A row begins with "!" if it has a mark, or with "." if it is minor.
 // The line that is read first has a "▶".
-func formatHistory(h *History, lang string) string {
+func formatHistory(found Finding, lang string) string {
+	h := found.History
 	var b strings.Builder
 	line := func(prefix string, texts ...i18n.Text) {
 		for _, text := range texts {
@@ -47,7 +49,7 @@ func formatHistory(h *History, lang string) string {
 
 	line("", h.Title)
 	line("heading: ", h.Heading)
-	line("fact: ", Fact(h))
+	line("fact: ", found.Fact)
 	for _, r := range h.Rows {
 		sign := " "
 		if !r.Mark.IsZero() {

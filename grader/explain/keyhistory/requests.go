@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/shards"
 	"github.com/raftlab/raftlab/internal/check"
@@ -327,7 +328,7 @@ func (b *builder) addOperations() {
 
 // listControllerCalls returns the history for a test of the controller until 2024, which has no keys: the last changes,
 // each with the reply that ended it. The failure itself shows the configuration that followed.
-func (s *scope) listControllerCalls() *History {
+func (s *scope) listControllerCalls() *grader.KeyHistory {
 	changes := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool {
 		return o.end < 0 || !(o.changesConfig() || o.method() == "Move")
 	})
@@ -336,9 +337,9 @@ func (s *scope) listControllerCalls() *History {
 	}
 	slices.SortFunc(changes, func(x, y *operation) int { return x.end - y.end })
 
-	h := &History{Title: i18n.New("The last calls that change the configuration", "最后几次修改配置的调用")}
+	h := &grader.KeyHistory{Title: i18n.New("The last calls that change the configuration", "最后几次修改配置的调用")}
 	for _, o := range changes[max(0, len(changes)-focusedRows):] {
-		r := Row{Time: s.Time(o.end), Server: o.node, Who: s.nameOf(o.node), What: i18n.Sprintf(
+		r := grader.KeyRow{Time: s.Time(o.end), Server: o.node, Who: s.nameOf(o.node), What: i18n.Sprintf(
 			"%s returns (called at %s)", "%s 返回（%s 调用）", shorten(o.text, maxCall), seconds(s.Time(o.begin)))}
 		if c := s.lastAnswer(o); c != nil {
 			r.Details = s.describeTries(o, c)

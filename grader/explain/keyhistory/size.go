@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -17,7 +18,7 @@ import (
 
 // describeLargeSnapshot names a map or list that a service without shards encodes, and that has far more entries than
 // there are keys and clients. It returns nil if there is none, or if the log is larger than the snapshot.
-func (s *scope) describeLargeSnapshot() (h *History) {
+func (s *scope) describeLargeSnapshot() (h *grader.KeyHistory) {
 	keys, clients := map[string]bool{}, 0
 	for _, o := range s.operations {
 		keys[o.key] = o.hasKey
@@ -51,7 +52,7 @@ func (s *scope) describeLargeSnapshot() (h *History) {
 			}
 
 			most = v.MinEntries()
-			h = &History{Title: i18n.New("The snapshot", "快照"), Rows: []Row{{
+			h = &grader.KeyHistory{Title: i18n.New("The snapshot", "快照"), Rows: []grader.KeyRow{{
 				Time: saved.T, Server: server, Who: s.serverName(server), Lines: s.quoteLine(at),
 				What: i18n.Sprintf("has a snapshot of %d bytes", "快照有 %d 字节", len(saved.More)),
 				Details: []i18n.Text{i18n.Sprintf("%s holds at least %d entries, far more than there are keys and clients.",
@@ -65,7 +66,7 @@ func (s *scope) describeLargeSnapshot() (h *History) {
 
 // describeGrowth names the map, list or text that grows most often, if that is far more often than there are keys.
 // Otherwise it returns nil: the memory may be in goroutines or in global variables, which the trace lacks.
-func (s *scope) describeGrowth() *History {
+func (s *scope) describeGrowth() *grader.KeyHistory {
 	keys := map[string]bool{}
 	for _, o := range s.operations {
 		keys[o.key] = true
@@ -101,11 +102,11 @@ func (s *scope) describeGrowth() *History {
 		return nil
 	}
 
-	r := Row{Time: s.Time(last[name].at), Who: s.serverName(0), What: i18n.Sprintf(
+	r := grader.KeyRow{Time: s.Time(last[name].at), Who: s.serverName(0), What: i18n.Sprintf(
 		"%s has grown %d times by now, far more often than there are keys",
 		"%s 到此时已增长 %d 次，远多于键的个数", shorten(name, maxCall), most)}
 	r.Lines = s.quoteLine(s.findWrite(last[name]))
-	return &History{Title: i18n.New("The server's memory", "服务器的内存"), Rows: []Row{r}}
+	return &grader.KeyHistory{Title: i18n.New("The server's memory", "服务器的内存"), Rows: []grader.KeyRow{r}}
 }
 
 // A leftover describes the values that one variable of a server holds for the shards of other groups.

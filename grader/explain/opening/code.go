@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -102,7 +103,7 @@ func IsStall(f *grader.Failure) bool {
 func ShowsStall(f *grader.Failure) bool {
 	// A history quotes the code behind its own sentence.
 	hasSentence := f.Cause != nil || (f.StuckOperation != 0 && f.KeyHistory == nil && !f.Conclusion.IsZero())
-	return IsStall(f) && !f.Unfinished && !f.Cause.IsSilentRaft() && slices.ContainsFunc(f.Activity, func(a grader.Activity) bool {
+	return IsStall(f) && !f.Unfinished && !diagnosis.IsSilentRaft(f.Cause) && slices.ContainsFunc(f.Activity, func(a grader.Activity) bool {
 		hasFailedCall := f.Property == string(check.ClientProgress) && a.Node == f.Server
 		return len(a.Paths) > 0 && (hasSentence || hasFailedCall || isFlood(f))
 	})

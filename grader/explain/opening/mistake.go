@@ -7,6 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // MistakeKey identifies the mistake behind f by its rule and its function, or by the place and the caller of a panic or
@@ -23,11 +24,11 @@ func MistakeKey(f *grader.Failure) string {
 	case c == nil: // only the history of a key quotes code
 		return f.Property + " " + functionOf(leads[0])
 	case len(c.Lines) == 0:
-		return c.Requirement()
+		return diagnosis.Requirement(c)
 	case isBareStop(f):
 		return f.Code + " " + Caller(f) // different bugs can fail in the same helper
 	}
-	return c.Requirement() + " " + functionOf(leads[0])
+	return diagnosis.Requirement(c) + " " + functionOf(leads[0])
 }
 
 // functionOf identifies the function of l. If that is unknown, the line stands in.
@@ -44,7 +45,7 @@ func isBareStop(f *grader.Failure) bool {
 	if c == nil || !c.What.IsZero() || Place(f) != f.Code {
 		return false
 	}
-	return c.Kind == "stop" || f.Property == string(check.NoPanic)
+	return c.Kind == grader.CauseStop || f.Property == string(check.NoPanic)
 }
 
 // Caller returns the place of the call that led to a panic or an exit, or "" if the stack has no such frame. The second
@@ -54,4 +55,17 @@ func Caller(f *grader.Failure) string {
 		return ""
 	}
 	return f.Cause.Lines[1].Place()
+}
+
+// Title returns a heading for f. It names the mistake only if that is proven, and otherwise states what was observed.
+func Title(f *grader.Failure) i18n.Text {
+	c := f.Cause
+	id, title, _ := diagnosis.Summarize(c)
+	switch isCertain := c.IsProven() || c.Is(grader.CauseStall); {
+	case c.IsProven() && id != "":
+		return title
+	case isCertain && !c.What.IsZero():
+		return c.What
+	}
+	return f.Message
 }

@@ -4,7 +4,7 @@
 // what matters most. A page shows the whole [Opening] without a click, and may fold everything else.
 //
 // An Opening is derived from a failure and never stored. So every result has one, and it can't reveal a line that
-// grader.TestResult.WithoutLines has removed.
+// package redact has removed.
 package opening
 
 import (
@@ -106,7 +106,7 @@ func Withheld(failures ...*grader.Failure) (list []i18n.Text) {
 // Notes returns the notes of f's opening, except those about what the sandbox withheld.
 func Notes(f *grader.Failure) []i18n.Text {
 	list := slices.Clone(f.KeyEvidence)
-	if f.Cause != nil && f.Cause.Kind == "unrelated" {
+	if f.Cause != nil && f.Cause.Kind == grader.CauseUnrelated {
 		list = append(list, i18n.New("The broken rule may not be the cause of this failure.", "这次失败未必是违反这条规则造成的。"))
 	}
 
@@ -186,7 +186,7 @@ func StoppedAt(f *grader.Failure) string {
 // answered.
 func hasOnlyLines(f *grader.Failure) bool {
 	c := f.Cause
-	return f.Servers > 0 && c != nil && c.What.IsZero() && (c.IsStall() || c.Kind == "answer")
+	return f.Servers > 0 && c != nil && c.What.IsZero() && (c.Is(grader.CauseStall) || c.Kind == grader.CauseAnswer)
 }
 
 // Leads returns the lines of f's cause, or else those of a flood's path or of the history of its key. The paths of a

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/internal/check"
 )
 
@@ -99,7 +100,7 @@ func TestChoices(t *testing.T) {
 func TestHiddenLinesStayHidden(t *testing.T) {
 	test := grader.TestResult{Failure: parse(t, wrongStep+
 		`, "evidence": ["see raft/vote.go:9"], "evidenceWithLines": ["see raft/vote.go:9"]`)}
-	b, err := json.Marshal(ForPage(test.WithoutLines().Failure))
+	b, err := json.Marshal(ForPage(redact.Lines(&test).Failure))
 	if err != nil || strings.Contains(string(b), "vote.go") {
 		t.Errorf("got %s, %v", b, err)
 	}
@@ -107,7 +108,7 @@ func TestHiddenLinesStayHidden(t *testing.T) {
 
 // The website hands the outcomes back to the grader for the verdict.
 func TestOutcomeSurvivesThePage(t *testing.T) {
-	for _, f := range []*grader.Failure{nil, {Kind: check.Fault}, parse(t, lostAppend+", "+wrongStep)} {
+	for _, f := range []*grader.Failure{nil, {Violation: grader.Violation{Kind: check.Fault}}, parse(t, lostAppend+", "+wrongStep)} {
 		sent := &grader.Outcome{Run: grader.RunResult{Seed: 7}, Failure: f}
 		b, err := json.Marshal(ForOutcome(sent))
 		if err != nil {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/explain/racedetector"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/racedetector"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/racedetector"
+	"github.com/raftlab/raftlab/internal/racedetector"
 )
 
 // raceBetween returns a race between a write and a read with the given line numbers.

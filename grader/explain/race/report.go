@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/racedetector"
+	"github.com/raftlab/raftlab/internal/racedetector"
 )
 
 // Place is a line in the student's code.

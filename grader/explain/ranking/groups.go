@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/internal/check"
 )
@@ -73,7 +74,7 @@ func (r ranking) joins(t, example *grader.TestResult) bool {
 		return g.Unfinished
 	case f.Cause.IsProven():
 		// The analysis has no budget for the source lines of every failure, so a step may have only its rule.
-		isSameRule := g.Cause.IsProven() && f.Cause.Requirement() == g.Cause.Requirement()
+		isSameRule := g.Cause.IsProven() && diagnosis.Requirement(f.Cause) == diagnosis.Requirement(g.Cause)
 		return isSameRule && (!HasLines(f) || opening.MistakeKey(f) == opening.MistakeKey(g))
 	case slices.ContainsFunc(r.failing, lacksCode) && !isPanic(f):
 		return g.Unfinished

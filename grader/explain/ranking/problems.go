@@ -112,8 +112,8 @@ func FailureProblem(tests ...*grader.TestResult) Problem {
 		parts := strings.Join(slices.Compact(unwrittenParts), ", ")
 		p.Kind = Unwritten
 		p.Note = i18n.Sprintf("Tests of %s need code that is missing", "%s 的测试需要的代码还没有写", parts)
-	case f.Title() != f.Message:
-		p.Note = f.Title()
+	case opening.Title(f) != f.Message:
+		p.Note = opening.Title(f)
 	case HasSentence(f) && HasLines(f):
 		p.Note = f.Cause.What // the place belongs to this sentence, and not to the message
 	case isPanic(f):

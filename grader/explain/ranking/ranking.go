@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -139,14 +140,14 @@ func onset(f *grader.Failure) sim.Time {
 
 // locatesItself reports whether f shows where the program fails, so that a proven cause in a later part can wait.
 func locatesItself(f *grader.Failure) bool {
-	return f.Cause.IsProven() || f.Kind == check.Fault || (HasSentence(f) && f.Cause.IsStall())
+	return f.Cause.IsProven() || f.Kind == check.Fault || (HasSentence(f) && f.Cause.Is(grader.CauseStall))
 }
 
 // pointsToCode reports whether the explanation of f tells the student where to look. The line at which a service ran out
 // of work doesn't count, because it is usually in a correct Raft.
 func pointsToCode(f *grader.Failure) bool {
 	hasCode := opening.Place(f) != "" || opening.Leads(f) != nil
-	return !isServiceOverworked(f) && (hasCode || f.KeyHistory != nil || f.Cause.IsSilentRaft())
+	return !isServiceOverworked(f) && (hasCode || f.KeyHistory != nil || diagnosis.IsSilentRaft(f.Cause))
 }
 
 // isServiceOverworked reports whether a service used up its work budget, although it lacks no code.

@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/internal/lab/courseyear"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -314,9 +315,9 @@ func (c *Config) ShardOf(key string) int {
 // GroupID returns the ID by which the student's code knows a group. The first group with shards has the index 1.
 func (c *Config) GroupID(index int) int {
 	if c.Since2025 {
-		return index
+		return courseyear.GroupID(2025, index)
 	}
-	return firstGroup - 1 + index
+	return courseyear.GroupID(2024, index)
 }
 
 // OwnerOf returns the ID by which the student's code knows a shard's owner, or 0 if the shard has none.

@@ -7,37 +7,13 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/check/propertyname"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/request"
 )
-
-// TimelineEvent describes one event of a run, in the event log or in the explanation of a failure.
-type TimelineEvent struct {
-	Time   sim.Time  `json:"time"`
-	Server int       `json:"server"` // -1 for an action of the test script or the network
-	Peer   int       `json:"peer"`   // the other server, or -1
-	What   i18n.Text `json:"what"`
-	// Detail lists the fields of a message.
-	Detail string `json:"detail,omitempty"`
-	// Violation marks the event that violated the property.
-	Violation bool `json:"violation,omitempty"`
-
-	// Record is the event's number in the simulator's trace, or 0 if it isn't set. When the grader searches for the
-	// failure's cause, it uses this number to fill in Code, Built and Changes.
-	Record int `json:"record,omitempty"`
-	// Code is the source location of the event. For a request, it is the line that made the call. For a reply, it is
-	// the handler's last return or write. For a request that is never answered, it is the last line that the handler
-	// reached.
-	Code string `json:"code,omitempty"`
-	// Built is the line that constructed the arguments of a call.
-	Built string `json:"built,omitempty"`
-	// Changes lists the changed variables with their old and new values. For a reply, it includes the changes on both
-	// the replying server and the caller.
-	Changes string `json:"changes,omitempty"`
-}
 
 // Size of the event log.
 const (
@@ -47,12 +23,12 @@ const (
 
 // row is a TimelineEvent together with the event's index, by which rows are sorted.
 type row struct {
-	TimelineEvent
+	grader.TimelineEvent
 	position int
 }
 
 // Log returns the last events before v, followed by the violation itself.
-func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
+func (tl *Timeline) Log(v *check.Violation, m *Messages) []grader.TimelineEvent {
 	events, stuckCall := tl.focusOnStall(cmp.Or(tl.StallBehind(v, m), v), m)
 
 	// Collect more events than there are rows, because several events can share a row.
@@ -91,11 +67,11 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 	}
 	slices.SortStableFunc(rows, func(a, b row) int { return a.position - b.position })
 
-	var out []TimelineEvent
+	var out []grader.TimelineEvent
 	for _, r := range rows {
 		out = append(out, r.TimelineEvent)
 	}
-	return append(out, TimelineEvent{Time: v.Time, Server: v.Server, Peer: v.Peer, What: i18n.Sprintf(
+	return append(out, grader.TimelineEvent{Time: v.Time, Server: v.Server, Peer: v.Peer, What: i18n.Sprintf(
 		"failed check: %v",
 		"未通过检查：%v", propertyname.Of(string(v.Property))), Violation: true})
 }
@@ -131,7 +107,7 @@ func (tl *Timeline) focusOnStall(v *check.Violation, m *Messages) (events []even
 
 // Since returns the rows of the event log from the given event on, including all messages and saves. To read the log
 // incrementally, pass 0 in the first call, and then the result `next` of the previous call.
-func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next int) {
+func (tl *Timeline) Since(position int, m *Messages) (rows []grader.TimelineEvent, next int) {
 	for i := max(0, position-tl.dropped); i < len(tl.events); i++ {
 		e := &tl.events[i]
 		if !e.isLogged() && e.kind != sim.RecSend && e.kind != sim.RecSave {
@@ -247,8 +223,8 @@ func (tl *Timeline) formatLink(e *event) string {
 
 // logRow returns an event's row in the event log. The row's text doesn't name the server, because the server has a
 // separate column.
-func (tl *Timeline) logRow(e *event) TimelineEvent {
-	r := TimelineEvent{Time: e.t, Server: e.node, Peer: -1}
+func (tl *Timeline) logRow(e *event) grader.TimelineEvent {
+	r := grader.TimelineEvent{Time: e.t, Server: e.node, Peer: -1}
 	switch e.kind {
 	case sim.RecCut, sim.RecHeal:
 		r.Server = -1

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -68,7 +69,7 @@ func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 			v.History = []check.Operation{{ID: 1}, {ID: 2}}
 		}
 		steps := r.tl.Explain(v, nil, nil).Steps
-		inOrder := slices.IsSortedFunc(steps, func(a, b TimelineEvent) int { return cmp.Compare(a.Time, b.Time) })
+		inOrder := slices.IsSortedFunc(steps, func(a, b grader.TimelineEvent) int { return cmp.Compare(a.Time, b.Time) })
 		if len(steps) == 0 || len(steps) > screenRows {
 			t.Fatalf("seed %d: got %d steps, want 1 to %d: %+v", seed, len(steps), screenRows, steps)
 		}

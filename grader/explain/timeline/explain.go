@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
@@ -20,7 +21,7 @@ import (
 // An Explanation describes how a run came to violate a property.
 type Explanation struct {
 	// Steps lists the events that led to the violation, in order.
-	Steps []TimelineEvent
+	Steps []grader.TimelineEvent
 	// Conclusion is a sentence that names the mistake, if the events prove one. Otherwise it is empty.
 	Conclusion i18n.Text
 	// Method is the RPC that the conclusion is about, or "". Caller is true if the mistake is in the code that makes
@@ -33,8 +34,6 @@ type Explanation struct {
 	// First is a hint about a warning that the encoding library labgob printed. It is shown before the other hints,
 	// and may be empty.
 	First i18n.Text
-	// Missing is the part of Raft that is not written yet, or 0. Package diagnosis sets it.
-	Missing Parts
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
 	// Stuck identifies the nodes that make no progress. It is set only for a liveness violation.
@@ -94,7 +93,7 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, messageSchema *sche
 }
 
 // sortedRows returns the last maxRows rows in chronological order.
-func (x *explainer) sortedRows() (list []TimelineEvent) {
+func (x *explainer) sortedRows() (list []grader.TimelineEvent) {
 	slices.SortStableFunc(x.rows, func(a, b row) int { return a.position - b.position })
 	for _, s := range x.rows[max(0, len(x.rows)-maxRows):] {
 		list = append(list, s.TimelineEvent)
@@ -156,14 +155,14 @@ type explainer struct {
 func (x *explainer) addRow(at int, en, zh string, args ...any) {
 	e := &x.events[at]
 	if !slices.ContainsFunc(x.rows, func(r row) bool { return r.position == at }) {
-		entry := TimelineEvent{Time: e.t, Server: e.node, Peer: -1, What: i18n.Sprintf(en, zh, args...), Record: e.record}
+		entry := grader.TimelineEvent{Time: e.t, Server: e.node, Peer: -1, What: i18n.Sprintf(en, zh, args...), Record: e.record}
 		x.rows = append(x.rows, row{entry, at})
 	}
 }
 
 // addSummary adds a final row that describes no single event, such as a count of calls.
 func (x *explainer) addSummary(node int, en, zh string, args ...any) {
-	entry := TimelineEvent{Time: x.violation.Time, Server: node, Peer: -1, What: i18n.Sprintf(en, zh, args...)}
+	entry := grader.TimelineEvent{Time: x.violation.Time, Server: node, Peer: -1, What: i18n.Sprintf(en, zh, args...)}
 	x.rows = append(x.rows, row{entry, len(x.events)})
 }
 
@@ -468,7 +467,7 @@ var usedVariableWarning = regexp.MustCompile(`non-default variable/field (\w+) m
 // keptOldValue reports whether a warning of labgob points to a real bug. labgob warns when it decodes into a struct
 // field that already holds a value. That old value survives only if the message omits the field, which happens when
 // the sender's value is zero. So keptOldValue checks whether the node then received a reply without the field.
-func (x *explainer) keptOldValue(warning Print) bool {
+func (x *explainer) keptOldValue(warning grader.Print) bool {
 	match := usedVariableWarning.FindStringSubmatch(warning.Text)
 	return match != nil && slices.ContainsFunc(x.events, func(e event) bool {
 		if e.kind != sim.RecReceive || e.node != warning.Server || e.t < warning.Time {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -208,7 +209,7 @@ func TestPrintsKeepsLastLines(t *testing.T) {
 	print(1, "too late\n")
 
 	const at = 4 * sim.Millisecond
-	want := []Print{{sim.Millisecond, 0, "one line"}, {2 * sim.Millisecond, 2, "client"}, {3 * sim.Millisecond, 0, "two"}}
+	want := []grader.Print{{sim.Millisecond, 0, "one line"}, {2 * sim.Millisecond, 2, "client"}, {3 * sim.Millisecond, 0, "two"}}
 	if got := r.tl.Prints(at, 0, "panic: boom\n\ngoroutine 7 [running]:"); !slices.Equal(got, want) {
 		t.Errorf("the prints are %+v, want %+v", got, want)
 	}

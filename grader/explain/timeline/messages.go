@@ -1,6 +1,11 @@
 package timeline
 
-import "github.com/raftlab/raftlab/internal/protocol/payload"
+import (
+	"encoding/json"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/protocol/payload"
+)
 
 // Messages decodes a program's RPC messages for display. It doesn't interpret them; package schema does that. A nil
 // *Messages is valid and decodes nothing. Callers pass nil for the grader's reference Raft, which has a different
@@ -9,6 +14,24 @@ type Messages struct{ types *payload.Types }
 
 // NewMessages returns a decoder for a program's messages, given the descriptions of the program's types.
 func NewMessages(types *payload.Types) *Messages { return &Messages{types: types} }
+
+// MessagesOf returns a decoder for the messages of a compiled submission, and nil for any other program. If the
+// description of the types is unusable, the decoder relies on the field names in the encoded messages.
+func MessagesOf(p *grader.Program) *Messages {
+	if p.Module() == nil {
+		return nil
+	}
+	return ParseMessages(p.Types())
+}
+
+// ParseMessages is like MessagesOf, for the description of a program's types.
+func ParseMessages(description json.RawMessage) *Messages {
+	types, _, err := payload.ParseModule(description)
+	if err != nil {
+		types = nil
+	}
+	return NewMessages(types)
+}
 
 // The maximum length of a message's fields when they are formatted as text, in characters.
 const (

@@ -9,16 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/limits"
 )
-
-// Print is a line that a node printed.
-type Print struct {
-	Time   sim.Time `json:"time"`
-	Server int      `json:"server"` // the node ID; clients are numbered after the servers
-	Text   string   `json:"text"`
-}
 
 // maxPrints limits the output that is kept for each node, in bytes. Older output is dropped.
 const maxPrints = 2000
@@ -73,8 +67,8 @@ func (n *node) addChunk(t sim.Time, data []byte) {
 //
 // If a server's program crashed, pass that server and its stack trace. The message of Go's runtime is then left out of
 // the result, because reports show its useful part elsewhere.
-func (tl *Timeline) Prints(t sim.Time, server int, stack string) []Print {
-	var all []Print
+func (tl *Timeline) Prints(t sim.Time, server int, stack string) []grader.Print {
+	var all []grader.Print
 	for i := range tl.nodes {
 		n := &tl.nodes[i]
 		prints := n.prints
@@ -83,13 +77,13 @@ func (tl *Timeline) Prints(t sim.Time, server int, stack string) []Print {
 		}
 		all = append(all, linesOf(prints, i, t)...)
 	}
-	slices.SortStableFunc(all, func(a, b Print) int { return cmp.Compare(a.Time, b.Time) })
+	slices.SortStableFunc(all, func(a, b grader.Print) int { return cmp.Compare(a.Time, b.Time) })
 	return all
 }
 
 // linesOf returns the lines that a node printed up to a time.
-func linesOf(prints []outputChunk, server int, until sim.Time) []Print {
-	var out []Print
+func linesOf(prints []outputChunk, server int, until sim.Time) []grader.Print {
+	var out []grader.Print
 	open := false // the last line has no newline yet
 	for _, p := range prints {
 		if p.t > until {
@@ -97,13 +91,13 @@ func linesOf(prints []outputChunk, server int, until sim.Time) []Print {
 		}
 		for l := range strings.Lines(string(p.data)) {
 			if !open {
-				out = append(out, Print{Time: p.t, Server: server})
+				out = append(out, grader.Print{Time: p.t, Server: server})
 			}
 			out[len(out)-1].Text += strings.TrimRight(l, "\n")
 			open = !strings.HasSuffix(l, "\n")
 		}
 	}
-	return slices.DeleteFunc(out, func(p Print) bool { return strings.TrimSpace(p.Text) == "" })
+	return slices.DeleteFunc(out, func(p grader.Print) bool { return strings.TrimSpace(p.Text) == "" })
 }
 
 // maxWarnings limits the number of labgob warnings that are kept.
@@ -112,13 +106,12 @@ const maxWarnings = 5
 // Warnings returns the warnings that the labgob encoder printed up to time t. labgob warns about lower-case fields,
 // which it never sends, and about decoding into a variable that already holds a value. Each warning is returned once,
 // with the first server that printed it.
-func (tl *Timeline) Warnings(t sim.Time) []Print {
-	return slices.DeleteFunc(slices.Clone(tl.warnings), func(p Print) bool { return p.Time > t })
+func (tl *Timeline) Warnings(t sim.Time) []grader.Print {
+	return slices.DeleteFunc(slices.Clone(tl.warnings), func(p grader.Print) bool { return p.Time > t })
 }
 
 // watchPrint records output of a node, and separates labgob's warnings from the rest.
 func (tl *Timeline) watchPrint(r *sim.Record) {
-	tl.printed += uint64(len(r.Data))
 	rest := r.Data
 	if bytes.Contains(rest, []byte("labgob ")) {
 		rest = nil
@@ -159,9 +152,9 @@ func (tl *Timeline) recordWarning(t sim.Time, server int, line []byte) bool {
 	}
 
 	text := strings.TrimSpace(string(line))
-	known := slices.ContainsFunc(tl.warnings, func(p Print) bool { return p.Text == text })
+	known := slices.ContainsFunc(tl.warnings, func(p grader.Print) bool { return p.Text == text })
 	if !known && len(tl.warnings) < maxWarnings {
-		tl.warnings = append(tl.warnings, Print{t, server, text})
+		tl.warnings = append(tl.warnings, grader.Print{t, server, text})
 		known = true
 	}
 	return known

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -245,7 +246,7 @@ func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
 
 // Follow returns the timeline events that show the operation o in a report: the call of the operation, and then the
 // request and the reply of each RPC in `tries`.
-func (tl *Timeline) Follow(v *check.Violation, m *Messages, o *Operation, tries ...*Try) []TimelineEvent {
+func (tl *Timeline) Follow(v *check.Violation, m *Messages, o *Operation, tries ...*Try) []grader.TimelineEvent {
 	x := &explainer{Timeline: tl, events: tl.events[:tl.endOf(v.Time)], violation: v, messages: m}
 	x.addInvoke(o.positions)
 	for _, t := range tries {

@@ -26,6 +26,8 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/request"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -50,9 +52,8 @@ type Timeline struct {
 	starts  map[uint64][]byte // by request ID: the command passed to Start
 	// violatedAt is the number of events before the first violation, or -1 if there was no violation.
 	violatedAt int
-	printed    uint64 // total bytes of output from all nodes
 	pauses     []pause
-	warnings   []Print // labgob's warnings, without duplicates
+	warnings   []grader.Print // labgob's warnings, without duplicates
 
 	savedState, savedSnapshot bool // whether any server saved state or a snapshot
 	stateShrank               bool // a server's saved state shrank to less than half its size
@@ -121,8 +122,12 @@ func New(servers, clients int) *Timeline {
 	}
 }
 
-// Printed returns the number of bytes that all nodes have printed.
-func (tl *Timeline) Printed() uint64 { return tl.printed }
+// For returns an empty Timeline for a run of a test.
+func For(p *grader.Program, t *script.Test) *Timeline {
+	tl := New(t.Servers, t.Clients)
+	tl.GroupSize, tl.OnReference = t.Config.GroupSize, p.Raft().IsReference()
+	return tl
+}
 
 // Watch adds a record to the timeline.
 func (tl *Timeline) Watch(r *sim.Record) {

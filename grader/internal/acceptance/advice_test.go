@@ -1,6 +1,6 @@
 package acceptance
 
-// This file tests two features of grader.FindCauses. For advice (a remark that costs no points), it finds the
+// This file tests two features of explain.FindCauses. For advice (a remark that costs no points), it finds the
 // responsible source line. For a failure, it finds other places in the code that make the same mistake. The file also
 // measures the CPU time of FindCauses.
 
@@ -14,6 +14,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -36,7 +38,7 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 
 			// checkCauses reads a run up to its failure, so pretend that the run failed at the violation.
 			asFailed := *passed
-			asFailed.Failure = &grader.Failure{Seed: run.Seed, Time: violation.Time}
+			asFailed.Failure = &grader.Failure{Violation: grader.Violation{Seed: run.Seed, Time: violation.Time}}
 			checkCauses(t, p, &asFailed, violation.Cause)
 			return f.findLineNearBug(t, quotedLines(violation.Cause)), violation.Cause.Rule
 		}
@@ -45,7 +47,7 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 		// failed at its end.
 		if run.Causes != nil {
 			whole := *passed
-			whole.Failure = &grader.Failure{Seed: run.Seed, Time: run.Virtual}
+			whole.Failure = &grader.Failure{Violation: grader.Violation{Seed: run.Seed, Time: run.Virtual}}
 			checkCauses(t, p, &whole, &run.Causes[0])
 			return f.findLineNearBug(t, quotedLines(&run.Causes[0])), run.Causes[0].Rule
 		}
@@ -74,7 +76,7 @@ func TestAdviceNamesItsLine(t *testing.T) {
 				t.Errorf("want %q:\n%s", c.want, &shown)
 			}
 
-			*passed = *passed.WithoutLines()
+			*passed = *redact.Lines(passed)
 			if string(res.JSON()) != before || res.Status != grader.Passed {
 				t.Error("the search has changed more than the lines")
 			}
@@ -105,19 +107,19 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 	if want := "same mistake also occurs at " + cause.Others[0].Lines[0].Place(); !strings.Contains(shown.String(), want) {
 		t.Errorf("want %q:\n%s", want, &shown)
 	}
-	if c := failed.WithoutLines().Failure.Cause; c.Others != nil {
+	if c := redact.Lines(failed).Failure.Cause; c.Others != nil {
 		t.Errorf("a course that hides lines shows %+v", c.Others)
 	}
 }
 
-// TestCostOfCauses grades each test program in full, and prints the CPU time that grader.FindCauses then takes.
+// TestCostOfCauses grades each test program in full, and prints the CPU time that explain.FindCauses then takes.
 // FindCauses compiles an instrumented copy of the program to record the executed lines. No cache is used, so the time
 // includes that compilation.
 func TestCostOfCauses(t *testing.T) {
 	tier.Long(t)
 	for _, f := range selectPrograms(t, fixtures(t), *soakFlag, "bugs-kvsrv/version-stays") {
 		lab := labNamed(t, f.lab)
-		p, err := grader.Build(t.Context(), lab, submission.Source{
+		p, err := explain.Build(t.Context(), lab, submission.Source{
 			Dir: ".", Files: f.files(t), OnReference: f.onReference,
 		}, build.Options{})
 		if err != nil {
@@ -132,7 +134,7 @@ func TestCostOfCauses(t *testing.T) {
 
 		runtime.GC()
 		begin := cpuTime()
-		if err := grader.FindCauses(t.Context(), p, res); err != nil {
+		if err := explain.FindCauses(t.Context(), p, res); err != nil {
 			t.Fatal(err)
 		}
 		fmt.Printf("%-44s %2d tests fail, %.3f s\n", f.name, failed, (cpuTime() - begin).Seconds())

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
 )
@@ -23,7 +24,7 @@ func buildWithCaches(b *testing.B, dir string, files fs.FS) *grader.Program {
 	if err != nil {
 		b.Fatal(err)
 	}
-	p, err := grader.Build(b.Context(), lab, submission.Source{Dir: ".", Files: files}, build.Options{ModuleDir: dir})
+	p, err := explain.Build(b.Context(), lab, submission.Source{Dir: ".", Files: files}, build.Options{ModuleDir: dir})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -125,7 +126,7 @@ func gradeTime(b *testing.B, labName, fixture string, want grader.Status) float6
 	}
 
 	begin := cpuTime()
-	p, err := grader.Build(b.Context(), lab, submission.Source{Dir: programs + "/" + fixture, Confine: true}, build.Options{})
+	p, err := explain.Build(b.Context(), lab, submission.Source{Dir: programs + "/" + fixture, Confine: true}, build.Options{})
 	if err != nil {
 		b.Fatal(err)
 	}

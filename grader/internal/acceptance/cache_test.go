@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
@@ -20,7 +21,7 @@ import (
 func hashWithCaches(t *testing.T, o build.Options) string {
 	t.Helper()
 	tier.Long(t)
-	p, err := grader.Build(t.Context(), labNamed(t, ""), submission.Source{Dir: "testdata/correct"}, o)
+	p, err := explain.Build(t.Context(), labNamed(t, ""), submission.Source{Dir: "testdata/correct"}, o)
 	if err != nil {
 		t.Fatal(err)
 	}

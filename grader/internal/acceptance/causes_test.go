@@ -21,17 +21,17 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 )
 
-// findCauses runs grader.FindCauses on the given test results. The caller sees the causes even though the results are
+// findCauses runs explain.FindCauses on the given test results. The caller sees the causes even though the results are
 // copied, because the copies share their Failure and Runs with the originals.
 func findCauses(t *testing.T, p *grader.Program, tests ...grader.TestResult) {
 	t.Helper()
-	if err := grader.FindCauses(t.Context(), p, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); err != nil {
+	if err := explain.FindCauses(t.Context(), p, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -141,9 +141,9 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed),
 		reflect.Swapper(passed))
 	for i, x := range passed {
-		passed[i].Failure = &grader.Failure{
+		passed[i].Failure = &grader.Failure{Violation: grader.Violation{
 			Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual,
-		}
+		}}
 		if f.lab != "raft" {
 			// If FindCauses finds no mistake in a service, it still shows the lines that handled the failing client
 			// operation. Prevent that with a dummy operation that doesn't occur in the run.
@@ -230,7 +230,7 @@ func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed 
 }
 
 // findLineNearBug returns the first quoted line that is near the planted bug, as "file:line", or else "elsewhere".
-func (f fixture) findLineNearBug(t *testing.T, quoted []activity.SourceLine) string {
+func (f fixture) findLineNearBug(t *testing.T, quoted []grader.SourceLine) string {
 	for _, line := range quoted {
 		if f.isNearBug(t, line.File, line.Line) {
 			return line.Place()
@@ -245,7 +245,7 @@ func (f fixture) isNearBug(t *testing.T, file string, line int) bool {
 }
 
 // quotesFaultyFunction reports whether a quoted line is in a declaration that the planted bug has changed.
-func (f fixture) quotesFaultyFunction(t *testing.T, quoted []activity.SourceLine) bool {
+func (f fixture) quotesFaultyFunction(t *testing.T, quoted []grader.SourceLine) bool {
 	for _, line := range quoted {
 		correct, wrong := f.versionsOf(t, line.File)
 		files := token.NewFileSet()

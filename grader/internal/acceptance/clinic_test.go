@@ -17,6 +17,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/learn/casestudy"
 	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
@@ -83,7 +84,7 @@ func checkClue(t *testing.T, c clinic.Case, program *grader.Program, test *grade
 
 // checkStudy compares the stored study of a case with its run.
 func checkStudy(t *testing.T, c clinic.Case, program *grader.Program, run grader.Run) {
-	rec, err := program.Record(t.Context(), run, 0)
+	rec, err := recording.New(t.Context(), program, run, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,7 +120,7 @@ func checkEvents(t *testing.T, study *casestudy.Study, cause *grader.Cause) {
 		t.Fatal("the grader finds no cause")
 	}
 	// The grader may name a later step than the clinic, such as the second vote instead of forgetting the first.
-	if cause.Kind == "wrong" && (cause.Server != answer.Server || cause.Time < answer.Time) {
+	if cause.Kind == grader.CauseWrong && (cause.Server != answer.Server || cause.Time < answer.Time) {
 		t.Errorf("the answer is %q at %d, but the cause is on server %d at %d: %s",
 			answer.Key, answer.Time, cause.Server, cause.Time, cause.What.En)
 	}
@@ -258,7 +259,7 @@ func clinicSetup(t *testing.T, c clinic.Case, code string) setup {
 // recordFailure writes the failed run of a test to a file that the website can play.
 func recordFailure(t *testing.T, file string, program *grader.Program, test *grader.TestResult) {
 	t.Helper()
-	rec, err := program.Record(t.Context(), grader.Run{Part: test.Part, Test: test.Name, Seed: test.Failure.Seed}, 0)
+	rec, err := recording.New(t.Context(), program, grader.Run{Part: test.Part, Test: test.Name, Seed: test.Failure.Seed}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 )
@@ -120,7 +121,7 @@ func TestAFailureOfAnEarlierReleaseStillReplays(t *testing.T) {
 	}
 	defer loaded.Close()
 
-	again, _, err := grader.Replay(t.Context(), loaded, saved)
+	again, _, err := explain.Replay(t.Context(), loaded, saved)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,8 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 )
@@ -102,7 +104,7 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 				return
 			}
 
-			if err := grader.FindCauses(t.Context(), p, res); err != nil {
+			if err := explain.FindCauses(t.Context(), p, res); err != nil {
 				t.Fatal(err)
 			}
 			checkAdvice(t, p.Lab(), res, regexp.MustCompile(c.advice))
@@ -126,7 +128,7 @@ func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp
 				if enforced := lab.EnforceAdvice(&test); enforced.Points != 0 || enforced.Failure.Kind == check.Safety {
 					t.Errorf("enforced advice gives %g points, and %+v", enforced.Points, enforced.Failure)
 				}
-				if shown := strings.Join(report.Advice(test.WithoutLines(), "en"), "\n"); strings.Contains(shown, ".go:") {
+				if shown := strings.Join(report.Advice(redact.Lines(&test), "en"), "\n"); strings.Contains(shown, ".go:") {
 					t.Errorf("a course that withholds lines shows %s", shown)
 				}
 				return

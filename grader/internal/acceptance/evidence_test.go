@@ -11,6 +11,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -70,7 +72,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			}
 
 			// If an instructor hides source lines from students, the report's timeline must not mention any .go file.
-			for _, step := range report.FixFirst(res).WithoutLines().Failure.Steps {
+			for _, step := range redact.Lines(report.FixFirst(res)).Failure.Steps {
 				if strings.Contains(fmt.Sprintf("%+v", step), ".go:") {
 					t.Errorf("a course that withholds lines shows %+v", step)
 				}
@@ -85,8 +87,8 @@ func TestVariablesOnDemandAreTheSame(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
 	run := grader.Run{Part: "persistence", Test: "churn", Seed: 1}
-	whole, err1 := p.Record(t.Context(), run, 0)
-	lazy, err2 := p.RecordOnDemand(t.Context(), run)
+	whole, err1 := recording.New(t.Context(), p, run, 0)
+	lazy, err2 := recording.OnDemand(t.Context(), p, run)
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +98,7 @@ func TestVariablesOnDemandAreTheSame(t *testing.T) {
 		t.Fatalf("got %d steps, want %d without changes", len(lazy.Steps), last)
 	}
 
-	crash := slices.IndexFunc(whole.Steps, func(s grader.Step) bool { return s.Down })
+	crash := slices.IndexFunc(whole.Steps, func(s recording.Step) bool { return s.Down })
 	for _, n := range []int{last, crash, crash + 1, last / 2, 1} {
 		if !reflect.DeepEqual(lazy.State(n), whole.State(n)) || !reflect.DeepEqual(lazy.Steps[n-1], whole.Steps[n-1]) {
 			t.Errorf("step %d of %d differs:\n%+v\n%+v", n, last, lazy.Steps[n-1], whole.Steps[n-1])

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -126,7 +127,7 @@ func TestSavedFailuresAndScenariosKeepTheHabits(t *testing.T) {
 	}
 	defer loaded.Close()
 
-	again, _, err := grader.Replay(t.Context(), loaded, saved)
+	again, _, err := explain.Replay(t.Context(), loaded, saved)
 	if err != nil || again.Runs[0].Hash != saved.Hash {
 		t.Errorf("the replay differs from the saved run, with the error %v", err)
 	}
@@ -148,7 +149,7 @@ func TestAFailureOfKillAtACrashReplays(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, _, err := grader.Replay(t.Context(), p, saved)
+	again, _, err := explain.Replay(t.Context(), p, saved)
 	if err != nil || again.Runs[0].Hash != saved.Hash {
 		t.Errorf("the replay differs from the saved run, with the error %v", err)
 	}

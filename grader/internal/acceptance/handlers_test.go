@@ -199,10 +199,10 @@ func checkNoLawBroken(t *testing.T, p *grader.Program, result grader.TestResult)
 		t.Fatalf("%s fails: %s", result.Name, result.Failure.Message)
 	}
 	for _, broken := range []check.Property{check.Linearizability, check.ClientProgress} {
-		result.Failure = &grader.Failure{
-			Kind: check.KindOf(broken), Property: string(broken), Seed: result.Runs[0].Seed, Time: result.Runs[0].Virtual,
-			History: []check.Operation{{}},
-		}
+		result.Failure = &grader.Failure{Violation: grader.Violation{
+			Kind: check.KindOf(broken), Property: string(broken), Seed: result.Runs[0].Seed,
+			Time: result.Runs[0].Virtual, History: []check.Operation{{}},
+		}}
 		findCauses(t, p, result)
 		if f := result.Failure; diagnosis.BreaksLaw(f.Cause) || f.Unread != nil {
 			t.Errorf("%s/%s: got the cause %+v and the notes %v", result.Part, result.Name, f.Cause, f.Unread)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/lab/hunt"
@@ -134,7 +135,7 @@ func huntBugs(t *testing.T, bugs []fixture, minFound int) {
 // The website calls grader.Hunt for one scenario at a time. These calls must run the same scenarios as a single long
 // call. The test checks this by comparing the total virtual time.
 func TestHuntInSteps(t *testing.T) {
-	p := grader.Reference(labNamed(t, ""))
+	p := explain.Watch(grader.Reference(labNamed(t, "")))
 	search := func(h grader.HuntSpec) *grader.HuntResult {
 		t.Helper()
 		r, err := grader.Hunt(t.Context(), p, h, grader.Options{})

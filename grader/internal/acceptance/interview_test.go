@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -21,14 +22,14 @@ func TestInterview(t *testing.T) {
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
 	run := grader.Run{Part: "persistence", Test: "acknowledged", Seed: 1}
 	all := checkInterview(t, p, run)
-	first := grader.ChooseQuestions(all, 1)
-	other := grader.ChooseQuestions(all, 2)
-	if len(first) != grader.Questions ||
-		slices.EqualFunc(first, other, func(a, b grader.Question) bool { return a.Record == b.Record }) {
+	first := recording.ChooseQuestions(all, 1)
+	other := recording.ChooseQuestions(all, 2)
+	if len(first) != recording.Questions ||
+		slices.EqualFunc(first, other, func(a, b recording.Question) bool { return a.Record == b.Record }) {
 		t.Errorf("%+v\n%+v", first, other)
 	}
 
-	i := slices.IndexFunc(all, func(q grader.Question) bool { return strings.Contains(q.Ask.En, "refuse to vote") })
+	i := slices.IndexFunc(all, func(q recording.Question) bool { return strings.Contains(q.Ask.En, "refuse to vote") })
 	if i < 0 {
 		t.Fatalf("no question about a vote: %+v", all)
 	}
@@ -90,9 +91,9 @@ func TestInterviewsAboutBuggyServers(t *testing.T) {
 
 // checkInterview returns all questions about a run. It checks that each question refers to a record of the trace, has
 // an answer, and is translated into Chinese.
-func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Question {
+func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []recording.Question {
 	t.Helper()
-	rec, questions, err := p.Interview(t.Context(), run)
+	rec, questions, err := recording.Interview(t.Context(), p, run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +101,7 @@ func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Qu
 
 	// A run that fails early has too few events for a full set of questions. "grade batch" uses only runs of at least
 	// 200 steps for its interviews (minSteps in package batch).
-	want := grader.Questions
+	want := recording.Questions
 	if rec.Test.Status == grader.Failed && len(rec.Steps) < 200 {
 		want = 3
 	}

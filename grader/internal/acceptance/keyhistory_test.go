@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -264,7 +265,7 @@ func checkHistory(t *testing.T, result *grader.TestResult, rule string) {
 		}
 	}
 
-	if text := briefReport(result.WithoutLines(), "en"); strings.Contains(text, ".go:") {
+	if text := briefReport(redact.Lines(result), "en"); strings.Contains(text, ".go:") {
 		t.Errorf("the report shows a source line although the course hides them:\n%s", text)
 	}
 }
@@ -327,10 +328,10 @@ func TestValidServicesGetNoMark(t *testing.T) {
 
 // checkNoMark explains a passing run as if an operation had failed. It returns 1 if that yields a history, or else 0.
 func checkNoMark(t *testing.T, p *grader.Program, result grader.TestResult, operationID uint64) int {
-	f := &grader.Failure{
+	f := &grader.Failure{Violation: grader.Violation{
 		Kind: check.Safety, Property: string(check.Linearizability), Seed: result.Runs[0].Seed,
 		Time: result.Runs[0].Virtual, History: []check.Operation{{ID: operationID}},
-	}
+	}}
 	result.Failure = f
 	findCauses(t, p, result)
 	if f.Cause != nil {

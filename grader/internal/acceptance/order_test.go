@@ -76,7 +76,9 @@ func TestMoreDetailsHasTheReportsCause(t *testing.T) {
 
 	// This failure is made up, so the search spends a part of its budget on it and finds nothing.
 	first := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/basic$"), Seeds: 1}).Parts[0].Tests[0]
-	first.Failure = &grader.Failure{Kind: "safety", Property: "Election Safety", Seed: 1, Time: first.Runs[0].Virtual}
+	first.Failure = &grader.Failure{Violation: grader.Violation{
+		Kind: "safety", Property: "Election Safety", Seed: 1, Time: first.Runs[0].Virtual,
+	}}
 	if together, alone := shown(first), shown(); together != alone {
 		t.Errorf("the report has\n%s\nbut the test alone has\n%s", together, alone)
 	}

@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/report"
 )
@@ -79,14 +78,14 @@ func TestAPathShowsOneCall(t *testing.T) {
 }
 
 // quotedLines returns the lines of a cause, followed by those of its paths that survive the cut. c may be nil.
-func quotedLines(c *grader.Cause) (lines []activity.SourceLine) {
+func quotedLines(c *grader.Cause) (lines []grader.SourceLine) {
 	if c == nil {
 		return nil
 	}
 	for _, l := range c.Lines {
-		lines = append(lines, activity.SourceLine{File: l.File, Line: l.Line, Function: l.Function, Text: l.Text})
+		lines = append(lines, grader.SourceLine{File: l.File, Line: l.Line, Function: l.Function, Text: l.Text})
 	}
-	shown := opening.Lines(opening.Code(&grader.Failure{Cause: c}, true))
+	shown := opening.Lines(opening.Code(&grader.Failure{Explanation: grader.Explanation{Cause: c}}, true))
 	for _, p := range c.Paths {
 		for _, l := range p.Lines {
 			if !l.IsDetail && slices.ContainsFunc(shown, func(other opening.Line) bool { return other.Place() == l.Place() }) {
@@ -98,11 +97,11 @@ func quotedLines(c *grader.Cause) (lines []activity.SourceLine) {
 }
 
 // historyLines returns the lines that the short form of a key's history quotes. h may be nil.
-func historyLines(h *grader.KeyHistory) (lines []activity.SourceLine) {
+func historyLines(h *grader.KeyHistory) (lines []grader.SourceLine) {
 	for i, row := range cmp.Or(h, new(grader.KeyHistory)).Rows {
 		for _, l := range opening.RowCode(h, i).Lines {
 			if !row.Minor {
-				lines = append(lines, activity.SourceLine{File: l.File, Line: l.Line, Text: strings.TrimSpace(l.Text)})
+				lines = append(lines, grader.SourceLine{File: l.File, Line: l.Line, Text: strings.TrimSpace(l.Text)})
 			}
 		}
 	}
@@ -110,7 +109,7 @@ func historyLines(h *grader.KeyHistory) (lines []activity.SourceLine) {
 }
 
 func quotes(c *grader.Cause, prefix string) bool {
-	return slices.ContainsFunc(quotedLines(c), func(l activity.SourceLine) bool { return strings.HasPrefix(l.Text, prefix) })
+	return slices.ContainsFunc(quotedLines(c), func(l grader.SourceLine) bool { return strings.HasPrefix(l.Text, prefix) })
 }
 
 // checkPaths checks that a cause's paths are cut short, include its place, and state no outcome that their values refute.
@@ -125,7 +124,7 @@ func checkPaths(t *testing.T, c *grader.Cause) {
 		t.Log(p.Title.En)
 		for i, l := range p.Lines {
 			t.Logf("  %s:%d %s // %s", l.Function, l.Line, l.Text, l.Values)
-			if (activity.Path{Lines: p.Lines[:i]}).Shows(l.Place()) || strings.HasSuffix(l.File, "persister.go") {
+			if (grader.Path{Lines: p.Lines[:i]}).Shows(l.Place()) || strings.HasSuffix(l.File, "persister.go") {
 				t.Errorf("%s is quoted twice, or is not the student's code", l.Place())
 			}
 			if refutesOutcome(l) {
@@ -133,19 +132,19 @@ func checkPaths(t *testing.T, c *grader.Cause) {
 			}
 		}
 	}
-	if n := len(opening.Lines(opening.Code(&grader.Failure{Cause: c}, false))); n > opening.MaxQuoted {
+	if n := len(opening.Lines(opening.Code(&grader.Failure{Explanation: grader.Explanation{Cause: c}}, false))); n > opening.MaxQuoted {
 		t.Errorf("a report quotes %d lines", n)
 	}
 	if c.Lines == nil { // the program's variables weren't recognized
 		return
 	}
-	if place := c.Lines[0].Place(); !slices.ContainsFunc(c.Paths, func(p activity.Path) bool { return p.Shows(place) }) {
+	if place := c.Lines[0].Place(); !slices.ContainsFunc(c.Paths, func(p grader.Path) bool { return p.Shows(place) }) {
 		t.Errorf("no path includes %s", place)
 	}
 }
 
 // refutesOutcome evaluates a condition whose operands are all known, and reports whether the stated outcome differs.
-func refutesOutcome(l activity.SourceLine) bool {
+func refutesOutcome(l grader.SourceLine) bool {
 	outcome, values, _ := strings.Cut(l.Values, ", ")
 	_, condition, _ := strings.Cut(strings.TrimSuffix(l.Text, "{"), "if ")
 	for value := range strings.FieldsSeq(values) {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
@@ -36,7 +37,7 @@ func TestRecordingChangesNoRun(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				rec, err := p.Record(t.Context(), r, 0)
+				rec, err := recording.New(t.Context(), p, r, 0)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -68,7 +69,7 @@ func TestRecordingChangesNoRun(t *testing.T) {
 
 func TestMessageIsInFlightUntilItsStep(t *testing.T) {
 	t.Parallel()
-	rec, err := setup{Dir: "testdata/correct"}.mustBuild(t).Record(t.Context(),
+	rec, err := recording.New(t.Context(), setup{Dir: "testdata/correct"}.mustBuild(t),
 		grader.Run{Part: "election", Test: "initial", Seed: 1}, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +81,7 @@ func TestMessageIsInFlightUntilItsStep(t *testing.T) {
 			continue
 		}
 		arrivals++
-		if !slices.ContainsFunc(rec.InFlight(n), func(m grader.Message) bool { return m.To == step.Server }) {
+		if !slices.ContainsFunc(rec.InFlight(n), func(m recording.Message) bool { return m.To == step.Server }) {
 			t.Fatalf("step %d is %q, but no message is on its way to server %d before it", n+1, step.Cause.En, step.Server)
 		}
 	}
@@ -98,7 +99,7 @@ func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := setup{Dir: ".", Files: files}.mustBuild(t)
-	rec, err := p.Record(t.Context(), grader.Run{Part: "election", Test: "two_candidates", Seed: 1}, 0)
+	rec, err := recording.New(t.Context(), p, grader.Run{Part: "election", Test: "two_candidates", Seed: 1}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +115,7 @@ func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 
 	// This function returns a server's value of votedFor after the trace record with the given index. A VariableChange
 	// is an array of four indexes: {record, server, field, new value}.
-	last := func(changes []grader.VariableChange, server, record int) (value string) {
+	last := func(changes []recording.VariableChange, server, record int) (value string) {
 		for _, c := range changes {
 			if c[0] <= record && c[1] == server && c[2] == field {
 				value = v.Values[c[3]]
@@ -122,7 +123,7 @@ func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 		}
 		return value
 	}
-	differs := slices.ContainsFunc(v.Memory, func(c grader.VariableChange) bool {
+	differs := slices.ContainsFunc(v.Memory, func(c recording.VariableChange) bool {
 		disk := last(v.Disk, c[1], c[0])
 		return c[2] == field && disk != "" && disk != v.Values[c[3]]
 	})

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -29,7 +30,7 @@ func TestReplayLogsHoldTheAppliedCommands(t *testing.T) {
 func TestReplayOmitsAnUnidentifiedLog(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/variants/actor"}.mustBuild(t)
-	rec, err := p.Record(t.Context(), grader.Run{Part: "agreement", Test: "old_leader", Seed: 1}, 0)
+	rec, err := recording.New(t.Context(), p, grader.Run{Part: "agreement", Test: "old_leader", Seed: 1}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +44,7 @@ func TestReplayOmitsAnUnidentifiedLog(t *testing.T) {
 }
 
 func checkReplayLogs(t *testing.T, p *grader.Program, run grader.Run) {
-	rec, err := p.Record(t.Context(), run, 0)
+	rec, err := recording.New(t.Context(), p, run, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
@@ -82,7 +83,7 @@ func (s setup) spec() grader.Spec {
 func (s setup) build(t testing.TB) (*grader.Program, error) {
 	t.Helper()
 	if s.Dir == "" && s.Files == nil {
-		return grader.Reference(s.lab(t)), nil
+		return explain.Watch(grader.Reference(s.lab(t))), nil
 	}
 
 	tier.Long(t)
@@ -90,7 +91,7 @@ func (s setup) build(t testing.TB) (*grader.Program, error) {
 	if s.WithScripts {
 		lab = repair.ExamLab(lab)
 	}
-	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnReference},
+	p, err := explain.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnReference},
 		build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err == nil {
 		open := p

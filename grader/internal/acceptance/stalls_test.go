@@ -12,6 +12,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/debug"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -77,7 +80,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			var shown, withheld strings.Builder
 			report.New(&shown, report.Options{Hints: 1}).Brief(failed)
 			checkText(t, shown.String(), c.want...)
-			report.New(&withheld, report.Options{}).Brief(failed.WithoutLines())
+			report.New(&withheld, report.Options{}).Brief(redact.Lines(failed))
 			checkText(t, withheld.String(), `!\.go:`)
 		})
 	}
@@ -111,11 +114,11 @@ func TestStallShowsALeaderWithoutAnEntryOfItsTerm(t *testing.T) {
 // executes a command and returns its output.
 func openDebugger(t *testing.T, program, lab, part, test string) (first string, do func(command string) string) {
 	p := setup{Dir: ".", Files: programNamed(t, program), Lab: labNamed(t, lab).Files()}.mustBuild(t)
-	rec, err := p.RecordOnDemand(t.Context(), grader.Run{Part: part, Test: test, Seed: 1})
+	rec, err := recording.OnDemand(t.Context(), p, grader.Run{Part: part, Test: test, Seed: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
-	rec.FindLines(t.Context())
+	explain.FindLines(t.Context(), rec)
 
 	d := debug.New(rec, "en", func(step, server int) (string, error) { return rec.Goroutines(t.Context(), step, server) })
 	return d.Open(), func(command string) string {

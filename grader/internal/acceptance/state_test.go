@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -60,7 +61,7 @@ func TestStateTableHasTheRelevantField(t *testing.T) {
 			}
 
 			run := failed.Runs[len(failed.Runs)-1]
-			rec, err := p.Record(t.Context(), grader.Run{Part: failed.Part, Test: failed.Name, Seed: run.Seed}, 0)
+			rec, err := recording.New(t.Context(), p, grader.Run{Part: failed.Part, Test: failed.Name, Seed: run.Seed}, 0)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -68,7 +69,7 @@ func TestStateTableHasTheRelevantField(t *testing.T) {
 				t.Errorf("recording changed the run: hash %s, expected %s", rec.Outcome.Run.Hash, run.Hash)
 			}
 
-			rows, err := grader.FindState(t.Context(), p, failed)
+			rows, err := recording.FindState(t.Context(), p, failed)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -82,7 +83,7 @@ func TestStateTableHasTheRelevantField(t *testing.T) {
 				t.Errorf("%s: the table shows %q, expected %s among them", failed.Failure.Property, shown, want)
 			}
 
-			sampled, err := grader.SampleState(t.Context(), p, failed)
+			sampled, err := recording.SampleState(t.Context(), p, failed)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -15,6 +15,8 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 )
 
 // quietTests is a Starlark file with tests that make buggy servers break a rule of Raft. The tests are "quiet": they
@@ -211,9 +213,9 @@ func TestReplaysRepeatTargetedFaults(t *testing.T) {
 	out, err = p.Repeat(ctx, which, out)
 	must(err)
 	same("Repeat", out.Run)
-	recording, err := p.Record(ctx, which, 0)
+	rec, err := recording.New(ctx, p, which, 0)
 	must(err)
-	same("Record", recording.Outcome.Run)
+	same("Record", rec.Outcome.Run)
 
 	r, err := p.Reproducer(res)
 	must(err)
@@ -222,7 +224,7 @@ func TestReplaysRepeatTargetedFaults(t *testing.T) {
 	must(err)
 	r, err = grader.ReadReproducer(file.Bytes())
 	must(err)
-	replayed, _, err := grader.Replay(ctx, p, r)
+	replayed, _, err := explain.Replay(ctx, p, r)
 	must(err)
 	same("Replay", replayed.Runs[0])
 	if c := replayed.Failure.Cause; c == nil || len(c.Lines) == 0 {

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 )
@@ -85,16 +86,16 @@ func TestAPanicThatNeedsNoPauseFails(t *testing.T) {
 	// The failure comes from a run without paused goroutines. Record and Repeat must reproduce that run, so they must
 	// leave out the pauses too.
 	which := grader.Run{Part: res.Part, Test: res.Name, Seed: res.Runs[i].Seed}
-	recording, err := p.Record(t.Context(), which, 0)
+	rec, err := recording.New(t.Context(), p, which, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	repeated, err := p.Repeat(t.Context(), which, recording.Outcome)
+	repeated, err := p.Repeat(t.Context(), which, rec.Outcome)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := res.Runs[i].Hash; recording.Outcome.Run.Hash != want || repeated.Run.Hash != want {
-		t.Errorf("want the run %.8s, got %.8s and %.8s", want, recording.Outcome.Run.Hash, repeated.Run.Hash)
+	if want := res.Runs[i].Hash; rec.Outcome.Run.Hash != want || repeated.Run.Hash != want {
+		t.Errorf("want the run %.8s, got %.8s and %.8s", want, rec.Outcome.Run.Hash, repeated.Run.Hash)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
 )
@@ -48,7 +49,7 @@ func TestCodeWithoutEffectIsNotUnwritten(t *testing.T) {
 				t.Fatal("the test passes")
 			}
 
-			if err := grader.FindCause(t.Context(), p, run, out); err != nil {
+			if err := explain.FindCause(t.Context(), p, run, out); err != nil {
 				t.Fatal(err)
 			}
 			if hint := out.Failure.Hints[0].En; !strings.Contains(hint, c.hint) {
@@ -64,7 +65,7 @@ func TestLostMessagesAreNoMissingCode(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: ".", Files: programNamed(t, "one-timeout-and-swapped-state"), Lab: strictLab}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("election/timeouts|persistence/all_restart"), Seeds: 1})
-	if err := grader.FindCauses(t.Context(), p, res); err != nil {
+	if err := explain.FindCauses(t.Context(), p, res); err != nil {
 		t.Fatal(err)
 	}
 

@@ -363,7 +363,7 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 
 // judgeCause returns the source line and the diagnosis rule that the grader reports for a planted bug. It also checks
 // two causes against the run's trace: the preliminary cause that the grading itself reported, and the cause that
-// grader.FindCauses finds afterward.
+// explain.FindCauses finds afterward.
 func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, lines *lineStats) (line, rule string) {
 	if found == nil {
 		return "", ""

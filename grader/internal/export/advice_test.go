@@ -22,7 +22,7 @@ func sheetWithMistakes(lang string) *Sheet {
 			Runs: []grader.RunResult{{Status: grader.Passed, WrongSteps: []grader.WrongStep{vote, log}}}})
 	}
 	tests = append(tests, grader.TestResult{Part: "p", Name: "crash", Status: grader.Failed,
-		Failure: &grader.Failure{Message: i18n.Verbatim("two leaders")},
+		Failure: &grader.Failure{Violation: grader.Violation{Message: i18n.Verbatim("two leaders")}},
 		Runs:    []grader.RunResult{{Status: grader.Failed, WrongSteps: []grader.WrongStep{vote}}}})
 	res := &grader.Result{Status: grader.Failed, Parts: []grader.PartResult{{Name: "p", Tests: tests}}}
 	return Of(res, report.Options{Lang: lang})

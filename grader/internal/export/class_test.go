@@ -102,7 +102,9 @@ func TestClassReport(t *testing.T) {
 }
 
 func TestChineseClassReportTranslatesTheProperty(t *testing.T) {
-	failure := &grader.Failure{Property: "Election Safety", Section: "§5.2", Servers: 3}
+	failure := &grader.Failure{
+		Violation: grader.Violation{Property: "Election Safety", Section: "§5.2", Servers: 3},
+	}
 	test := TestOf(&grader.TestResult{Status: grader.Failed, Max: 6, Failure: failure}, report.Options{Lang: "zh"})
 	if test.Property != "Election Safety, §5.2" {
 		t.Errorf("the name for programs is %q", test.Property)

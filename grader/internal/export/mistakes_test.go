@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -15,9 +14,9 @@ func TestMistakesAreGroupedByRule(t *testing.T) {
 	line := 0 // every failure is at another line, and in another test
 	failed := func(property, rule, found string) Test {
 		line++
-		f := &grader.Failure{Property: property, Found: i18n.Verbatim(found)}
+		f := &grader.Failure{Violation: grader.Violation{Property: property, Found: i18n.Verbatim(found)}}
 		if rule != "" {
-			f.Cause = &grader.Cause{Rule: rule, Lines: []diagnosis.Line{{File: "raft.go", Line: line}}}
+			f.Cause = &grader.Cause{Rule: rule, Lines: []grader.CauseLine{{File: "raft.go", Line: line}}}
 		}
 		return TestOf(&grader.TestResult{Name: fmt.Sprint(line), Status: grader.Failed, Failure: f}, report.Options{Lang: "en"})
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/ranking"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/report"
@@ -223,7 +224,7 @@ func (s *Sheet) failures() (problems []failureGroup) {
 		if listed.Example == nil {
 			continue // data races have their own section
 		}
-		title := listed.Example.Failure.Title()
+		title := opening.Title(listed.Example.Failure)
 		if listed.Kind == ranking.Unwritten {
 			title = listed.Note
 		}

@@ -22,9 +22,7 @@ func TestImports(t *testing.T) {
 		pkg := path.Dir(src.name)
 		for _, spec := range src.Imports {
 			imported, isOurs := strings.CutPrefix(strings.Trim(spec.Path.Value, `"`), module)
-			// The only exception: package grader also explains failures and runs live clusters.
-			isException := pkg == "grader" && isInside(imported, "grader/explain grader/internal/learn/livecluster")
-			if isOurs && !isException && !strings.HasSuffix(src.name, "_test.go") {
+			if isOurs && !strings.HasSuffix(src.name, "_test.go") {
 				imports.add(pkg, imported)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 // stages lists the prefixes of the file names in our two largest packages. A file may use its own stage and the earlier
 // ones.
 var stages = map[string]string{
-	"grader": "doc result lab program run verdict cause races replay hunt recording interview livecluster",
+	"grader": "doc result lab program run verdict races replay hunt",
 	"grader/batch": `doc version format course input store assignment folder grade feedback review upload report
 		run edit verify semester`,
 }

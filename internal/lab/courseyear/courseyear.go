@@ -93,3 +93,12 @@ func Package(folder string) string {
 func IsFolderOf(folder, pkg string) bool {
 	return Package(folder) == pkg || strings.TrimRight(folder, "0123456789") == pkg
 }
+
+// GroupID returns the ID by which a sharded service of the given year knows a group. The first group with shards has
+// the index 1.
+func GroupID(year, index int) int {
+	if year >= 2025 {
+		return index
+	}
+	return 99 + index
+}

@@ -53,15 +53,17 @@ export interface ClientOperation {
   result: string;
 }
 
-export interface CauseLine {
-  file: string;
-  line: number;
-  function?: string;
-  text: string;
-  role: Text;
-  server: number;
+export interface TimelineEvent {
   time: number;
-  breakpoint?: number;
+  server: number;
+  peer: number;
+  what: Text;
+  detail?: string;
+  violation?: boolean;
+  record?: number;
+  code?: string;
+  built?: string;
+  changes?: string;
 }
 
 export interface SourceLine {
@@ -84,21 +86,6 @@ export interface CodePath {
   sends?: Text;
 }
 
-export interface Cause {
-  rule: string;
-  kind?: string;
-  title: Text;
-  time: number;
-  server: number;
-  what?: Text;
-  lines?: CauseLine[];
-  paths?: CodePath[];
-  stack?: string;
-  prints?: string[];
-  others?: Cause[];
-  variable?: string;
-}
-
 export interface Wait {
   count: number;
   function: string;
@@ -115,19 +102,6 @@ export interface Activity {
   paths?: CodePath[];
   morePaths?: number;
   waits?: Wait[];
-}
-
-export interface TimelineEvent {
-  time: number;
-  server: number;
-  peer: number;
-  what: Text;
-  detail?: string;
-  violation?: boolean;
-  record?: number;
-  code?: string;
-  built?: string;
-  changes?: string;
 }
 
 export interface KeyHistoryLine {
@@ -181,6 +155,32 @@ export interface Print {
   text: string;
 }
 
+export interface CauseLine {
+  file: string;
+  line: number;
+  function?: string;
+  text: string;
+  role: Text;
+  server: number;
+  time: number;
+  breakpoint?: number;
+}
+
+export interface Cause {
+  rule: string;
+  kind?: string;
+  title: Text;
+  time: number;
+  server: number;
+  what?: Text;
+  lines?: CauseLine[];
+  paths?: CodePath[];
+  stack?: string;
+  prints?: string[];
+  others?: Cause[];
+  variable?: string;
+}
+
 export interface StoredFailure {
   kind: 'safety' | 'liveness' | 'budget' | 'fault' | 'engine';
   property: string;
@@ -198,28 +198,28 @@ export interface StoredFailure {
   history?: ClientOperation[];
   test?: string;
   source?: string;
-  cause?: Cause;
-  activity?: Activity[];
+  replay?: string;
   code?: string;
   stack?: string;
   events?: TimelineEvent[];
-  steps?: TimelineEvent[];
+  activity?: Activity[];
   keyHistory?: KeyHistory;
-  conclusion?: Text;
   state?: StateRow[];
   ended?: boolean;
   pointOfNoReturn?: PointOfNoReturn;
   prints?: Print[];
+  stuckOperation?: number;
+  stuckSince?: number;
+  cause?: Cause;
+  steps?: TimelineEvent[];
+  conclusion?: Text;
   hints?: Text[];
   generalHints?: boolean;
-  replay?: string;
   evidence?: Text[];
   keyEvidence?: Text[];
   evidenceWithLines?: Text[];
   unfinished?: boolean;
   unread?: Text[];
-  stuckOperation?: number;
-  stuckSince?: number;
 }
 
 export interface OpeningLine {
@@ -533,11 +533,6 @@ export interface Run {
   seed: number;
 }
 
-export interface Work {
-  seen: number;
-  missing?: number;
-}
-
 export interface LatentMistake {
   kind: string;
   passed: RunResult;
@@ -545,7 +540,6 @@ export interface LatentMistake {
 
 export interface Outcome {
   run: RunResult;
-  work: Work;
   latent?: LatentMistake;
   failure?: Failure;
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -27,7 +28,7 @@ func Build(
 	ctx context.Context, lab *grader.Lab, src submission.Source, workers int, run *report.LiveProgress,
 ) (*grader.Program, error) {
 	debug.SetMemoryLimit(memoryPerWorker * int64(max(2, cmp.Or(workers, runtime.GOMAXPROCS(0)))))
-	return grader.Build(ctx, lab, src, build.Options{
+	return explain.Build(ctx, lab, src, build.Options{
 		ModuleDir: ModuleDir(),
 		Progress:  func(s build.Stage) { run.Progress(grader.Progress{Stage: string(s)}) },
 	})

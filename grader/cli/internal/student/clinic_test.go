@@ -13,7 +13,9 @@ import (
 func TestClinicProgressDoesNotAnswerTheFirstQuestion(t *testing.T) {
 	var terminal strings.Builder
 	run := report.New(io.Discard, report.Options{Width: 100}).Start(&terminal, true)
-	failed := &grader.TestResult{Failure: &grader.Failure{Message: i18n.Verbatim("term 2 has two leaders")}}
+	failed := &grader.TestResult{Failure: &grader.Failure{
+		Violation: grader.Violation{Message: i18n.Verbatim("term 2 has two leaders")},
+	}}
 	clinicOptions(run).Progress(grader.Progress{Stage: grader.StageTest, Done: 1, Total: 1, Failed: failed})
 	run.Stop()
 

@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/debug"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -206,7 +207,7 @@ func (c *Commands) askToWaitLater(status io.Writer) *time.Timer {
 //
 // Unlike an interactive session, a script must not start at the cause of the failure. That would change the output of
 // commands such as "print" and "back" in users' existing scripts.
-func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
+func (c *Commands) openForScript(d *debug.Debugger, rec *recording.Recording) {
 	if n := lastClientStep(rec); n > 0 {
 		here, _ := d.Do("jump " + strconv.Itoa(n))
 		f := rec.Test.Failure
@@ -225,7 +226,7 @@ func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 //
 // In that step, a service such as the key/value server deals with the affected client. The final step of the run is
 // less useful, because it nearly always runs only Raft's code.
-func lastClientStep(rec *grader.Recording) int {
+func lastClientStep(rec *recording.Recording) int {
 	f := rec.Test.Failure
 	// Node IDs from f.Servers up are clients.
 	isClientEvent := func(e grader.TimelineEvent) bool { return e.Server >= f.Servers }
@@ -234,7 +235,7 @@ func lastClientStep(rec *grader.Recording) int {
 	}
 
 	for _, e := range slices.Backward(f.Steps) {
-		containsEvent := func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time }
+		containsEvent := func(s recording.Step) bool { return s.Server == e.Server && s.Time == e.Time }
 		if i := slices.IndexFunc(rec.Steps, containsEvent); i >= 0 {
 			return i + 1
 		}
@@ -245,7 +246,7 @@ func lastClientStep(rec *grader.Recording) int {
 // recordRun finds and records the target run. The caller must close the program.
 func (c *Commands) recordRun(
 	ctx context.Context, t *debugTarget, run *report.LiveProgress,
-) (*grader.Program, *grader.Recording, error) {
+) (*grader.Program, *recording.Recording, error) {
 	program, r, err := c.findRun(ctx, t, run)
 	if err != nil {
 		return nil, nil, err
@@ -253,9 +254,9 @@ func (c *Commands) recordRun(
 
 	run.Progress(grader.Progress{Stage: c.Tr("recording the run; a long one can take a minute",
 		"正在记录这次运行，较长的运行可能需要一分钟")})
-	rec, err := program.RecordOnDemand(ctx, r)
+	rec, err := recording.OnDemand(ctx, program, r)
 	if err == nil {
-		rec.FindLines(ctx)
+		explain.FindLines(ctx, rec)
 	}
 	return program, rec, session.NoVerdict(err)
 }

@@ -13,7 +13,7 @@ import (
 // violate the failed property. It must omit exercises that the learner hasn't reached.
 func TestFailedExamNamesTheStepsOfItsProperty(t *testing.T) {
 	r := exerciseReport{c: &Commands{Session: &session.Session{}}, files: steps.Folder(24, "en"), exercise: steps.All()[23], hintLevel: 1}
-	failure := &grader.Failure{Property: "Apply Order"}
+	failure := &grader.Failure{Violation: grader.Violation{Property: "Apply Order"}}
 	r.blameExam(&grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{{Part: "agreement", Failure: failure}}}}})
 
 	var b strings.Builder

@@ -56,7 +56,7 @@ func (g *grading) withEvidence(ctx context.Context, p *grader.Program, o explain
 	if source := g.source; !source.OnReference {
 		source.OnReference = true
 		o.OnReference = func() (*grader.Program, error) {
-			return grader.Build(ctx, g.lab, source, build.Options{ModuleDir: session.ModuleDir()})
+			return explain.Build(ctx, g.lab, source, build.Options{ModuleDir: session.ModuleDir()})
 		}
 	}
 	return o

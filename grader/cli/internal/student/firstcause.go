@@ -144,13 +144,7 @@ func isStalledService(t *grader.TestResult) bool {
 // copyFailure returns a copy of a failed test that stays the same when the final report explains the original.
 func copyFailure(failed *grader.TestResult) *grader.TestResult {
 	t := *failed
-	f := *failed.Failure
-	t.Failure = &f
-	f.Hints = slices.Clone(f.Hints)
-	f.Evidence = slices.Clone(f.Evidence)
-	if f.Cause != nil {
-		f.Cause = new(*f.Cause)
-	}
+	t.Failure = new(*failed.Failure) // explaining replaces the fields, and changes nothing that they point to
 	return &t
 }
 

@@ -32,7 +32,7 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	source := submission.Source{Dir: "../../../testdata/example-bug"}
-	p, err := grader.Build(t.Context(), lab, source, build.Options{ModuleDir: session.ModuleDir()})
+	p, err := explain.Build(t.Context(), lab, source, build.Options{ModuleDir: session.ModuleDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,7 +91,7 @@ func TestAStalledServiceShowsItsSymptomAndThenItsLine(t *testing.T) {
 	must(os.WriteFile(file, []byte(edited), 0o666))
 
 	lab := sharedLab("kv")
-	p, err := grader.Build(t.Context(), lab, source, build.Options{ModuleDir: session.ModuleDir()})
+	p, err := explain.Build(t.Context(), lab, source, build.Options{ModuleDir: session.ModuleDir()})
 	must(err)
 	defer p.Close()
 	match, err := compileRunPattern(lab, "service/basic")
@@ -130,7 +130,7 @@ func TestAStallWithoutACauseShowsItsHistory(t *testing.T) {
 		report.New(&text, report.Options{}).FirstCause(t)
 		shown = append(shown, text.String())
 	}}
-	g.explainEarly(t.Context(), grader.Reference(lab), earlyFailure{test: test, awaited: true})
+	g.explainEarly(t.Context(), explain.Watch(grader.Reference(lab)), earlyFailure{test: test, awaited: true})
 	if len(shown) != 2 || !strings.Contains(shown[1], "if refuses {") {
 		t.Errorf("want the history after the trace, got %q", shown)
 	}
@@ -145,7 +145,9 @@ func TestPersistingFailureShowsEarlyWithoutLines(t *testing.T) {
 	var failures []*grader.TestResult
 	for _, test := range lab.Parts[0].Tests[:3] {
 		failures = append(failures, &grader.TestResult{
-			Part: test.Part.Name, Name: test.Name, Status: grader.Failed, Failure: &grader.Failure{Seed: 1},
+			Part: test.Part.Name, Name: test.Name, Status: grader.Failed, Failure: &grader.Failure{
+				Violation: grader.Violation{Seed: 1},
+			},
 		})
 	}
 
@@ -155,7 +157,7 @@ func TestPersistingFailureShowsEarlyWithoutLines(t *testing.T) {
 	g.rememberFailures(explain.Alone(failures[2]))
 	synctest.Test(t, func(t *testing.T) {
 		// The reference Raft has no source lines to find.
-		o, stop := g.withFirstCause(t.Context(), grader.Reference(lab), grader.Options{Progress: func(grader.Progress) {}})
+		o, stop := g.withFirstCause(t.Context(), explain.Watch(grader.Reference(lab)), grader.Options{Progress: func(grader.Progress) {}})
 		defer stop()
 		for _, failed := range failures {
 			o.Progress(grader.Progress{Total: 100, Failed: failed})
@@ -174,11 +176,14 @@ func TestABusyStallShowsOnlyItsSymptomEarly(t *testing.T) {
 	for stopEarly, want := range map[bool]int{true: 1, false: 2} {
 		test := &grader.TestResult{
 			Part: "election", Name: "initial", Status: grader.Failed, Runs: []grader.RunResult{{Seed: 1, Fuel: 100_000_000}},
-			Failure: &grader.Failure{Property: string(check.ClientProgress), Seed: 1, KeyHistory: new(grader.KeyHistory)},
+			Failure: &grader.Failure{
+				Violation: grader.Violation{Property: string(check.ClientProgress), Seed: 1},
+				Facts:     grader.Facts{KeyHistory: new(grader.KeyHistory)},
+			},
 		}
 		shown := 0
 		g := &grading{lab: lab, spec: grader.Spec{StopEarly: stopEarly}, showCause: func(*grader.TestResult) { shown++ }}
-		g.explainEarly(t.Context(), grader.Reference(lab), earlyFailure{test: test, awaited: true})
+		g.explainEarly(t.Context(), explain.Watch(grader.Reference(lab)), earlyFailure{test: test, awaited: true})
 		if shown != want {
 			t.Errorf("with StopEarly = %t, the failure is shown %d times, want %d", stopEarly, shown, want)
 		}

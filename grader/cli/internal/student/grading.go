@@ -10,6 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/gotest"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
@@ -136,7 +138,7 @@ func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.
 		return nil, err
 	}
 	if g.reference {
-		return grader.Reference(g.lab), nil
+		return explain.Watch(grader.Reference(g.lab)), nil
 	}
 	return session.Build(ctx, g.lab, g.source, g.workers, run)
 }
@@ -150,7 +152,7 @@ func (g *grading) options(run *report.LiveProgress) grader.Options {
 		}
 		if p.Failed != nil && g.hidesLines() {
 			// This also copies the failure, to which the search for causes adds lines later.
-			p.Failed = p.Failed.WithoutLines()
+			p.Failed = redact.Lines(p.Failed)
 		}
 		run.Progress(p)
 	}

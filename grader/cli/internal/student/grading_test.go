@@ -29,7 +29,7 @@ func TestAnInterruptionRespectsHideLines(t *testing.T) {
 		var status strings.Builder
 		run := report.New(&status, report.Options{Replay: g.replayCommand}).Start(&status, false)
 
-		f := &grader.Failure{Seed: 7, Message: i18n.Verbatim("no leader")}
+		f := &grader.Failure{Violation: grader.Violation{Seed: 7, Message: i18n.Verbatim("no leader")}}
 		failed := &grader.TestResult{Part: "election", Name: "initial", Status: grader.Failed, Failure: f}
 		g.options(run).Progress(grader.Progress{Stage: grader.StageTest, Tests: 1, Failed: failed})
 		if err := json.Unmarshal([]byte(`{"lines": [{"file": "raft/a.go", "line": 7}]}`), &f.Cause); err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -63,7 +64,7 @@ func firstRun(res *grader.Result, status grader.Status) (*grader.TestResult, *gr
 func (c *Commands) recordReplayPage(
 	ctx context.Context, program *grader.Program, t *grader.TestResult, run *grader.RunResult, show report.Options,
 ) (*report.ReplayPage, error) {
-	rec, err := program.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: run.Seed}, 0)
+	rec, err := recording.New(ctx, program, grader.Run{Part: t.Part, Test: t.Name, Seed: run.Seed}, 0)
 	if err != nil {
 		return nil, session.NoVerdict(err)
 	}
@@ -73,7 +74,7 @@ func (c *Commands) recordReplayPage(
 // newReplayPage returns the HTML replay for the recording rec. The recorded run must be the first failing run of the
 // test t. If the test passed, it must be the test's first run.
 func (c *Commands) newReplayPage(
-	ctx context.Context, lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options,
+	ctx context.Context, lab *grader.Lab, t *grader.TestResult, rec *recording.Recording, show report.Options,
 ) (*report.ReplayPage, error) {
 	b, err := rec.Outcome.Trace.Encode()
 	if err != nil {

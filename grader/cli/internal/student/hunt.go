@@ -5,6 +5,7 @@ package student
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -131,6 +132,10 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	defer program.Close()
 
 	res, err := grader.Hunt(ctx, program, h, g.options(run))
+	if res != nil {
+		// An interrupted hunt still reports the scenario that it has found.
+		err = cmp.Or(err, explain.FindCounterexampleCause(context.WithoutCancel(ctx), program, res.Found))
+	}
 	if err == nil && res.Found != nil {
 		o := c.detailsFor(f.show)
 		o.Saved, o.Work = res.Found.Reproducer, g.options(run)

@@ -24,7 +24,9 @@ func TestFailuresAreRememberedUntilTheyPass(t *testing.T) {
 		return grader.TestResult{Name: name, Status: grader.Passed, Runs: []grader.RunResult{{Seed: seed}}}
 	}
 	failed := func(name string, seed uint64) grader.TestResult {
-		return grader.TestResult{Name: name, Status: grader.Failed, Failure: &grader.Failure{Seed: seed}}
+		return grader.TestResult{Name: name, Status: grader.Failed, Failure: &grader.Failure{
+			Violation: grader.Violation{Seed: seed},
+		}}
 	}
 
 	for i, step := range []struct {

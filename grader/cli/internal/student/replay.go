@@ -135,7 +135,10 @@ func (c *Commands) programFor(
 	g.langFlag = c.LangFlag()
 	if r.Kind != "" && len(dirs) == 0 { // Kind is empty if the file contains no server
 		program, err := r.Program(ctx, session.ModuleDir())
-		return program, session.NoVerdict(err)
+		if err != nil {
+			return nil, session.NoVerdict(err)
+		}
+		return explain.Watch(program), nil
 	}
 
 	lab, err := r.Lab()
@@ -194,7 +197,7 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 	}
 	defer program.Close()
 
-	tr, _, err := grader.Replay(ctx, program, r)
+	tr, _, err := explain.Replay(ctx, program, r)
 	if err != nil {
 		return session.NoVerdict(err)
 	}
@@ -263,7 +266,7 @@ func (p *replayOutcome) tryMoreSeeds(ctx context.Context, g *grading, run *repor
 	p.passedFirst = &p.test.Runs[0]
 	g.seed, g.seeds = last.Seed, 1
 	p.failure = p.failure.WithSeed(last.Seed)
-	p.test, _, err = grader.Replay(ctx, p.program, p.failure)
+	p.test, _, err = explain.Replay(ctx, p.program, p.failure)
 	return err
 }
 
@@ -276,7 +279,7 @@ func (p *replayOutcome) findAdvice(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return grader.FindCauses(ctx, program, explain.Alone(p.test))
+	return explain.FindCauses(ctx, program, explain.Alone(p.test))
 }
 
 // countRunsWithWrongSteps counts the runs in which a server breaks a rule of Raft.

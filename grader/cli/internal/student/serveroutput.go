@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -73,7 +74,7 @@ func (c *Commands) showOutput(ctx context.Context, f *printsFlag, p *grader.Prog
 	}
 	c.Note("\nOutput of %s, seed %d:\n", "\n%s（种子 %d）的输出：\n", name, run.Seed)
 
-	rec, err := p.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: run.Seed}, sim.Never)
+	rec, err := recording.New(ctx, p, grader.Run{Part: t.Part, Test: t.Name, Seed: run.Seed}, sim.Never)
 	if err != nil {
 		return session.NoVerdict(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -163,9 +164,9 @@ func (c *Commands) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs
 	}
 	defer program.Close()
 
-	rec, err := grader.RecordReplay(cmd.Context(), program, r)
+	rec, err := recording.OfSaved(cmd.Context(), program, r)
 	if err == nil {
-		rec.FindLines(cmd.Context())
+		explain.FindLines(cmd.Context(), rec)
 	}
 	run.Stop()
 	if err != nil {
@@ -207,7 +208,7 @@ func (c *Commands) viewTrace(f *viewFlags, file string, dirs []string) error {
 	if err != nil {
 		return i18n.Errorf("%s: %v", "%s：%v", file, err)
 	}
-	tr, lab, err := grader.ReadTrace(trace)
+	tr, lab, err := explain.ReadTrace(trace)
 	if err != nil {
 		return session.NoVerdict(err)
 	}

@@ -85,7 +85,7 @@ func TestAnswer(t *testing.T) {
 			q := Question{Folder: folder(c.gaps), UpTo: c.upTo}
 			for test := range strings.FieldsSeq(c.failed) {
 				part, name, _ := strings.Cut(test, "/")
-				failure := &grader.Failure{Message: i18n.New(c.message, "")}
+				failure := &grader.Failure{Violation: grader.Violation{Message: i18n.New(c.message, "")}}
 				q.Failed = append(q.Failed, &grader.TestResult{Part: part, Name: name, Failure: failure})
 			}
 			if c.cause != nil {

@@ -19,8 +19,9 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -38,7 +39,7 @@ type Study struct {
 	// Answer is the index of the first forbidden event.
 	Answer int `json:"answer"`
 	// Ran has the lines of the learner's function that ran in that event. Code has the same lines, arranged for a page.
-	Ran  activity.Path   `json:"ran"`
+	Ran  grader.Path     `json:"ran"`
 	Code []opening.Quote `json:"code"`
 	// Hints lists the hints for the repair, which may contain Markdown. The case's fixes follow them as the last hint.
 	Hints []i18n.Text `json:"hints"`
@@ -96,7 +97,7 @@ func readJSON(name string, v any) error {
 }
 
 // Of studies rec, which must be the failing run of c on the unchanged code of the case.
-func Of(ctx context.Context, c *clinic.Case, rec *grader.Recording) (*Study, error) {
+func Of(ctx context.Context, c *clinic.Case, rec *recording.Recording) (*Study, error) {
 	all, err := listEvents(rec)
 	if err != nil {
 		return nil, err
@@ -107,7 +108,7 @@ func Of(ctx context.Context, c *clinic.Case, rec *grader.Recording) (*Study, err
 	}
 	s.Ending = rec.Test.Failure.Message
 
-	rec.FindLines(ctx)
+	explain.FindLines(ctx, rec)
 	s.Ran, err = findCode(c, s.Events[s.Answer], rec)
 	if err != nil {
 		return nil, err
@@ -121,8 +122,10 @@ func Of(ctx context.Context, c *clinic.Case, rec *grader.Recording) (*Study, err
 func (s *Study) Failure() *grader.Failure {
 	e := s.Events[s.Answer]
 	return &grader.Failure{
-		Time: e.Time, Server: e.Server, Message: e.What,
-		Cause: &grader.Cause{Time: e.Time, Server: e.Server, Paths: []activity.Path{s.Ran}},
+		Violation: grader.Violation{Time: e.Time, Server: e.Server, Message: e.What},
+		Explanation: grader.Explanation{
+			Cause: &grader.Cause{Time: e.Time, Server: e.Server, Paths: []grader.Path{s.Ran}},
+		},
 	}
 }
 
@@ -169,10 +172,10 @@ func selectEvents(c *clinic.Case, all []Event) (*Study, error) {
 
 // findCode returns the path on which the broken code ran in e. It leaves out the lines outside the learner's file,
 // because the rest of the server solves the lab and the other cases.
-func findCode(c *clinic.Case, e Event, rec *grader.Recording) (activity.Path, error) {
+func findCode(c *clinic.Case, e Event, rec *recording.Recording) (grader.Path, error) {
 	// The paths of the grader's cause come first, because only they have the outcomes of conditions. The cause may be a
 	// later consequence of e, though.
-	var paths []activity.Path
+	var paths []grader.Path
 	if cause := rec.Test.Failure.Cause; cause != nil {
 		paths = slices.Clone(cause.Paths)
 	}
@@ -180,9 +183,9 @@ func findCode(c *clinic.Case, e Event, rec *grader.Recording) (activity.Path, er
 		paths = append(paths, a.Paths...)
 	}
 
-	isBroken := func(l activity.SourceLine) bool { return strings.Contains(c.Broken, l.Text) }
+	isBroken := func(l grader.SourceLine) bool { return strings.Contains(c.Broken, l.Text) }
 	for _, p := range paths {
-		var lines []activity.SourceLine
+		var lines []grader.SourceLine
 		for _, l := range p.Lines {
 			if path.Base(l.File) == c.Name+".go" {
 				// The bug may be a missing line, which nobody can notice in an excerpt. So no line may be cut.
@@ -193,10 +196,10 @@ func findCode(c *clinic.Case, e Event, rec *grader.Recording) (activity.Path, er
 		if p.Time == e.Time && slices.ContainsFunc(lines, isBroken) {
 			title := i18n.Sprintf("Server %d ran these lines at %d ms.", "服务器 %d 在 %d ms 执行了这些行。",
 				e.Server, milliseconds(e.Time))
-			return activity.Path{Count: 1, Time: e.Time, Title: title, Lines: lines}, nil
+			return grader.Path{Count: 1, Time: e.Time, Title: title, Lines: lines}, nil
 		}
 	}
-	return activity.Path{}, fmt.Errorf("clinic case %s: the broken code didn't run in the event %q", c.Name, e.Key)
+	return grader.Path{}, fmt.Errorf("clinic case %s: the broken code didn't run in the event %q", c.Name, e.Key)
 }
 
 // milliseconds rounds t to whole milliseconds.

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -111,7 +111,7 @@ type history struct {
 }
 
 // listEvents returns all events of a run, oldest first.
-func listEvents(rec *grader.Recording) ([]Event, error) {
+func listEvents(rec *recording.Recording) ([]Event, error) {
 	encoded, err := rec.Outcome.Trace.Encode()
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -24,7 +25,7 @@ func AddWrongStep(ctx context.Context, p *grader.Program, t *grader.TestResult, 
 	if err != nil {
 		return err
 	}
-	if err := grader.FindCause(ctx, p, run, out); err != nil {
+	if err := explain.FindCause(ctx, p, run, out); err != nil {
 		return err
 	}
 

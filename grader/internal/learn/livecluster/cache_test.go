@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/learn/livecluster"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
@@ -18,7 +19,7 @@ func TestLoadStageCachesMachineCode(t *testing.T) {
 	m := must(build.Build(t.Context(), src, build.Options{}))
 
 	dir := t.TempDir()
-	p, s, err := grader.LoadStage(t.Context(), lab, m, dir)
+	p, s, err := livecluster.Load(t.Context(), lab, m, dir)
 	check(err)
 	defer p.Close()
 	defer s.Close()

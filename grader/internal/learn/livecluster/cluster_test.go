@@ -17,6 +17,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/learn/livecluster"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
@@ -83,7 +84,7 @@ func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program,
 // buildCluster compiles a program, and returns it with its live cluster. Both are closed when the test ends.
 func buildCluster(t *testing.T, lab *grader.Lab, src submission.Source) (*grader.Program, *livecluster.Cluster) {
 	m := must(build.Build(t.Context(), src, build.Options{}))
-	p, s, err := grader.LoadStage(t.Context(), lab, m, testkit.ModuleCache(t))
+	p, s, err := livecluster.Load(t.Context(), lab, m, testkit.ModuleCache(t))
 	check(err)
 	t.Cleanup(func() {
 		s.Close()
@@ -174,7 +175,7 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 
 			scenario := eventfulScenario(s)
 			records := play(s, scenario, 0, end).Trace.Records
-			rec := must(grader.RecordReplay(t.Context(), p, must(grader.ReadScenario("story", []byte(must(scenario.File(end)))))))
+			rec := must(recording.OfSaved(t.Context(), p, must(grader.ReadScenario("story", []byte(must(scenario.File(end)))))))
 			if f := rec.Outcome.Failure; f != nil {
 				t.Fatal(f.Message)
 			}

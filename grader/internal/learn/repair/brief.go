@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/internal/check/propertyname"
@@ -39,7 +38,7 @@ const laterFile = "later.go"
 func Summarize(t *grader.TestResult, functions []string) Brief {
 	f := quotingOnly(t.Failure, func(file string) bool { return path.Base(file) != laterFile })
 	b := Brief{Rule: ruleOf(t), Sentence: f.Message, Details: opening.ForPage(f), CanRepeat: CanRepeat(t)}
-	if c := f.Cause; c != nil && !c.What.IsZero() && (c.IsProven() || c.IsStall()) {
+	if c := f.Cause; c != nil && !c.What.IsZero() && (c.IsProven() || c.Is(grader.CauseStall)) {
 		b.Sentence = c.What // the quoted lines belong to this sentence
 	}
 	b.Lines = linesIn(b.Details.Opening.Code, functions)
@@ -54,7 +53,7 @@ func ruleOf(t *grader.TestResult) i18n.Text {
 		return i18n.New("The server has a data race", "服务器存在数据竞争")
 	case IsScript(t):
 		return i18n.Sprintf("The server breaks this rule: %v", "服务器违反了这条规则：%v", t.Title)
-	case id != "" && (f.Cause.IsProven() || f.Cause.Kind == "harmless"):
+	case id != "" && (f.Cause.IsProven() || f.Cause.Kind == grader.CauseHarmless):
 		return mistake
 	}
 	return i18n.Sprintf("The server fails the test %s/%s: %v", "服务器没有通过测试 %s/%s：%v", t.Part, t.Name, t.Title)
@@ -105,7 +104,7 @@ func quotingOnly(whole *grader.Failure, isShown func(file string) bool) *grader.
 	f.Activity = slices.Clone(f.Activity)
 	for i, a := range f.Activity {
 		f.Activity[i].Paths = shownPaths(a.Paths, isShown)
-		f.Activity[i].Waits = only(a.Waits, func(w activity.Wait) bool { return isShown(w.At.File) })
+		f.Activity[i].Waits = only(a.Waits, func(w grader.Wait) bool { return isShown(w.At.File) })
 	}
 	if f.Cause == nil {
 		return &f
@@ -113,7 +112,7 @@ func quotingOnly(whole *grader.Failure, isShown func(file string) bool) *grader.
 
 	cause := *f.Cause
 	cause.Others = nil
-	cause.Lines = only(cause.Lines, func(l diagnosis.Line) bool { return isShown(l.File) })
+	cause.Lines = only(cause.Lines, func(l grader.CauseLine) bool { return isShown(l.File) })
 	cause.Paths = shownPaths(cause.Paths, isShown)
 	f.Cause = &cause
 	if cause.Lines == nil && cause.What.IsZero() {
@@ -122,9 +121,9 @@ func quotingOnly(whole *grader.Failure, isShown func(file string) bool) *grader.
 	return &f
 }
 
-func shownPaths(paths []activity.Path, isShown func(file string) bool) (shown []activity.Path) {
+func shownPaths(paths []grader.Path, isShown func(file string) bool) (shown []grader.Path) {
 	for _, p := range paths {
-		p.Lines = only(p.Lines, func(l activity.SourceLine) bool { return isShown(l.File) })
+		p.Lines = only(p.Lines, func(l grader.SourceLine) bool { return isShown(l.File) })
 		if p.Lines != nil {
 			shown = append(shown, p)
 		}

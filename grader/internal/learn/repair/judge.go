@@ -136,10 +136,10 @@ func failOneTest(res *grader.Result, find func(*grader.TestResult) []*grader.Fai
 func brokenRules(t *grader.TestResult) (list []*grader.Failure) {
 	for _, run := range t.Runs {
 		for _, step := range run.WrongSteps {
-			f := &grader.Failure{
-				Kind: check.Safety, Property: string(step.Rule), Seed: run.Seed, Time: step.Time, Server: step.Server,
-				Message: step.What,
-			}
+			f := &grader.Failure{Violation: grader.Violation{
+				Kind: check.Safety, Property: string(step.Rule), Seed: run.Seed, Time: step.Time,
+				Server: step.Server, Message: step.What,
+			}}
 			if i := slices.IndexFunc(run.Causes, func(c grader.Cause) bool { return c.Rule == f.Property }); i >= 0 {
 				f.Cause = new(run.Causes[i])
 				f.Cause.What = i18n.Text{} // it would repeat the message
@@ -150,8 +150,11 @@ func brokenRules(t *grader.TestResult) (list []*grader.Failure) {
 		for _, v := range run.Harmless {
 			if kind := check.KindOf(v.Property); kind != check.Budget {
 				list = append(list, &grader.Failure{
-					Kind: kind, Property: string(v.Property), Seed: run.Seed, Time: v.Time, Server: v.Server,
-					Message: v.Message, Expected: v.Expected, Found: v.Found, Cause: v.Cause,
+					Violation: grader.Violation{
+						Kind: kind, Property: string(v.Property), Seed: run.Seed, Time: v.Time, Server: v.Server,
+						Message: v.Message, Expected: v.Expected, Found: v.Found,
+					},
+					Explanation: grader.Explanation{Cause: v.Cause},
 				})
 			}
 		}
@@ -163,9 +166,11 @@ func brokenRules(t *grader.TestResult) (list []*grader.Failure) {
 func dataRaces(t *grader.TestResult) (list []*grader.Failure) {
 	for _, r := range t.Races {
 		list = append(list, &grader.Failure{
-			Kind: check.Fault, Property: propertyname.RaceFreedom, Seed: r.Seed, Time: r.Time, Server: r.Server,
-			Message: i18n.Sprintf("%v. %v %v", "%v。%v%v", r.Title(), r.Accesses[0].What, r.Accesses[1].What),
-			Hints:   []i18n.Text{r.Advice},
+			Violation: grader.Violation{
+				Kind: check.Fault, Property: propertyname.RaceFreedom, Seed: r.Seed, Time: r.Time, Server: r.Server,
+				Message: i18n.Sprintf("%v. %v %v", "%v。%v%v", r.Title(), r.Accesses[0].What, r.Accesses[1].What),
+			},
+			Explanation: grader.Explanation{Hints: []i18n.Text{r.Advice}},
 		})
 	}
 	return list

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
@@ -71,7 +72,7 @@ func buildCase(t *testing.T, name, code string) *grader.Program {
 		t.Fatal(err)
 	}
 	source := submission.Source{Dir: ".", Files: files}
-	p, err := grader.Build(t.Context(), ExamLab(lab), source, build.Options{ModuleDir: testkit.ModuleCache(t)})
+	p, err := explain.Build(t.Context(), ExamLab(lab), source, build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

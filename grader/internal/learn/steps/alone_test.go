@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
@@ -74,7 +75,7 @@ func TestOtherSolutionsRunAlone(t *testing.T) {
 				"lab.star": {Data: fmt.Appendf(nil, `lab(name = "one", extends = %q, parts = ["one.star"])`, c.lab)},
 				"one.star": {Data: []byte(`part("one", points = 1)` + c.tests)},
 			}))
-			p, err := grader.Build(t.Context(), lab, c.source, build.Options{ModuleDir: moduleDir})
+			p, err := explain.Build(t.Context(), lab, c.source, build.Options{ModuleDir: moduleDir})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -19,11 +19,11 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	"github.com/raftlab/raftlab/labs"
-
 	"github.com/raftlab/raftlab/internal/safewrite"
+	"github.com/raftlab/raftlab/labs"
 )
 
 var (
@@ -56,7 +56,7 @@ func compile(t *testing.T, lab string, files Files) *grader.Program {
 
 func compileFor(t *testing.T, lab *grader.Lab, files Files) *grader.Program {
 	tier.Long(t)
-	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: moduleDir})
+	p, err := explain.Build(t.Context(), lab, submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: moduleDir})
 	if err != nil {
 		t.Fatal(err)
 	}

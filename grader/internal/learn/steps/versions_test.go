@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -81,7 +82,7 @@ func compileVersionsOf(t *testing.T, files Files, moreTests string, codes func(E
 	adapter.Data = []byte(strings.Replace(string(adapter.Data), "guest.Main(", "selectVersions(", 1) + selectVersions)
 
 	var err error
-	v.program, err = grader.Build(t.Context(), must(grader.ReadLab(checks)), submission.Source{Dir: write(t, files)},
+	v.program, err = explain.Build(t.Context(), must(grader.ReadLab(checks)), submission.Source{Dir: write(t, files)},
 		build.Options{ModuleDir: moduleDir})
 	if err != nil {
 		t.Fatal(err)

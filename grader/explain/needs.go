@@ -1,0 +1,76 @@
+package explain
+
+// This file decides whether an execution trace can add to a failure, and of which layer.
+
+import (
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/timeline"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// findsCauses reports whether to look for the source lines that caused a failure. A lab that allows no hints gets none.
+// The lab of the guided exercises is an exception, because the exercises supply their hints separately.
+func findsCauses(lab *grader.Lab) bool { return lab.Hints != 0 || lab.Name == labs.StepsName }
+
+func isService(p *grader.Program) bool { return p.Lab().Service.Model != "" }
+
+func isDeadlock(f *grader.Failure) bool { return f.Property == string(check.NoDeadlock) }
+
+// needsRaftTrace reports whether tracing the student's Raft statement by statement can help to explain why t failed.
+func needsRaftTrace(p *grader.Program, t *grader.TestResult) bool {
+	test, err := p.Lab().Test(t.Part, t.Name)
+	f := t.Failure
+	if err != nil || f == nil || f.Unfinished || !findsCauses(p.Lab()) {
+		return false
+	}
+
+	broken := check.Property(f.Property)
+	hasRules := f.Time > 0 && test.Groups() == 1 && diagnosis.Explains(broken, isService(p))
+	if hasOnlyStack(f) {
+		return !isService(p) // for a service, see traceServicePanics
+	}
+	return hasRules || broken == check.NoDeadlock
+}
+
+// needsServiceTrace reports whether it can help to trace only the service and its clients, and not Raft, to explain
+// why t failed.
+func needsServiceTrace(p *grader.Program, t *grader.TestResult) bool {
+	if !canTraceService(p, t) {
+		return false
+	}
+	broken := diagnosis.ExplainedProperty(t.Failure)
+	return diagnosis.ExplainsService(broken) || broken == check.LogSize || broken == check.ShardAssignment
+}
+
+// canTraceService reports whether t is the failed test of a service, with a run that is worth repeating.
+func canTraceService(p *grader.Program, t *grader.TestResult) bool {
+	test, err := p.Lab().Test(t.Part, t.Name)
+	f := t.Failure
+	inService := err == nil && f != nil && (test.Clients > 0 || test.Config.Component != "")
+	return inService && findsCauses(p.Lab()) && f.Time != 0 && !f.Unfinished
+}
+
+// hasOnlyStack reports whether the program ended with a panic or an exit, and only the lines in its stack are known so
+// far. An exit counts, because log.Fatal is a common way to write an assertion.
+func hasOnlyStack(f *grader.Failure) bool {
+	stopped := f.Cause != nil && f.Cause.What.IsZero()
+	return stopped && (f.Property == string(check.NoPanic) || f.Property == string(check.NoExit))
+}
+
+// needsOnlyPath reports whether f is a panic or an exit that no rule of Raft can explain. Its path can be quoted without
+// knowing which variable is the term or the log.
+func needsOnlyPath(f *grader.Failure) bool {
+	return hasOnlyStack(f) && !timeline.IsBadIndex(f.Found.En)
+}
+
+// isExplained reports whether the cause of f is known without tracing the run statement by statement. Tracing then
+// only adds source lines to the events in f.Steps.
+func isExplained(f *grader.Failure) bool {
+	if f.Cause != nil {
+		// A deadlock still needs a trace, which shows when the lock was taken.
+		return f.Cause.Lines != nil && !isDeadlock(f)
+	}
+	return !f.Conclusion.IsZero()
+}
