@@ -24,9 +24,13 @@ type Cause struct {
 
 	// What describes the mistake. It is empty if the failure's own message is sufficient.
 	What i18n.Text `json:"what,omitzero"`
-	// Lines lists the lines at which the rule saw the mistake: one, or two if the story has two steps, such as a request
-	// and its refusal. The first is the problem's place. With callers or declarations, there are up to three. There
-	// are none if the program's variables weren't recognized.
+	// Place is the statement that What is about. It is absent if the run proves that of no statement.
+	Place *Place `json:"place,omitempty"`
+	// Omission is the missing code that What is about. A cause has a Place or an Omission, but never both.
+	Omission *Omission `json:"omission,omitempty"`
+
+	// Lines lists up to three lines around which to quote the code, the most relevant first. They ran near the mistake,
+	// or declare something that it involves. Being listed here is no claim that a line is wrong.
 	Lines []CauseLine `json:"lines,omitempty"`
 	// Paths holds the code that ran around Lines, in the order of execution. A path's title names the server and the
 	// time. A cause without an execution trace has no paths.

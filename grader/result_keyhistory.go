@@ -15,6 +15,8 @@ type KeyHistory struct {
 	Rows  []KeyRow  `json:"rows"` // oldest first
 	// Heading goes above the marked row's sentence. Without a Heading, the row's Mark is only a phrase.
 	Heading i18n.Text `json:"heading,omitzero"`
+	// Place is the statement that the history's sentence is about. It is absent if the run proves that of no statement.
+	Place *Place `json:"place,omitempty"`
 	// Notes follow the rows in a detailed report.
 	Notes []i18n.Text `json:"notes,omitempty"`
 }
