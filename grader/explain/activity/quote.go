@@ -21,6 +21,9 @@ type Spot struct {
 	At      int       // the position in the execution trace
 	Part    token.Pos // selects a line of a long statement, such as one field of a literal
 	IsFinal bool      // the statement never finished, because it panicked or blocked
+	// IsExtra adds only the statement's line to the path of an earlier spot, without changing the ranks of the others.
+	// If no such path has the statement, it gets a path as usual.
+	IsExtra bool
 }
 
 // An excerpt is a segment that is being turned into a Path.
@@ -51,17 +54,20 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []grader.Path) {
 	r := newReader(t, q)
 	for _, spot := range spots {
 		i := slices.IndexFunc(excerpts, func(e *excerpt) bool { return slices.Contains(e.seg.positions, spot.At) })
-		if i < 0 {
-			i = len(excerpts)
-			excerpts = append(excerpts, r.forNode(int(t.Marks[spot.At].Server)).newExcerpt(spot, final))
+		switch {
+		case i < 0:
+			e := r.forNode(int(t.Marks[spot.At].Server)).newExcerpt(spot, final)
+			e.focusOn(spot)
+			excerpts = append(excerpts, e)
+		case spot.IsExtra:
+			excerpts[i].pin(spot)
+		default:
+			excerpts[i].focusOn(spot)
 		}
-		excerpts[i].focusOn(spot)
 	}
 
 	rankRows(excerpts)
-	if len(excerpts) == 2 && excerpts[1].spot.At < excerpts[0].spot.At {
-		slices.Reverse(excerpts)
-	}
+	slices.SortFunc(excerpts, func(a, b *excerpt) int { return cmp.Compare(a.spot.At, b.spot.At) })
 	for _, e := range excerpts {
 		paths = append(paths, e.path())
 	}
@@ -161,6 +167,13 @@ func (e *excerpt) rowOf(spot Spot) int {
 	return i
 }
 
+// pin makes sure that a report shows the line of a spot.
+func (e *excerpt) pin(spot Spot) {
+	row := e.rows[e.rowOf(spot)]
+	row.distance = 0
+	e.includePart(row, spot.Part)
+}
+
 // focusOn measures the distance of each row from a spot. The code that led to the spot counts as nearer than the code
 // after it. Outside the spot's function, its callers and its callees, only decisions and changes of state count at all.
 // The course's code never counts, because its caller is what the student can change.
@@ -203,8 +216,7 @@ func (e *excerpt) focusOn(spot Spot) {
 	measure(-1, stepBack, helperBefore)
 	measure(+1, stepForward, helperAfter)
 
-	e.rows[center].distance = 0
-	e.includePart(e.rows[center], spot.Part)
+	e.pin(spot)
 	for _, c := range e.rows {
 		if i := slices.Index(stack, c.statement); i > 0 {
 			e.includePart(c, c.statement.Call(stack[i-1].Function.Name.Name).Pos())

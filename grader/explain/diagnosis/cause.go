@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/grader/explain/roles"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -29,6 +30,8 @@ type Cause struct {
 
 	// spots holds the executions of those Lines that come from a trace, until AddPaths has used them.
 	spots []activity.Spot
+	// place is the proof of Cause.Place, until AddPaths has quoted it. Only setPlace writes the two.
+	place *place.Place
 	// hasNoPlace is set if Lines only tell AddPaths which code to quote (see lacksVariables).
 	hasNoPlace bool
 }
@@ -73,6 +76,14 @@ type Line struct {
 	spot activity.Spot // zero if the line isn't from a trace
 }
 
+// setPlace makes p the statement that a report marks. It does nothing if p is nil. AddPaths quotes that statement in
+// addition to c.Lines.
+func (c *Cause) setPlace(p *place.Place) {
+	if p != nil {
+		c.place, c.Place = p, p.Stored()
+	}
+}
+
 // maxLines limits both the source lines and the output lines of a cause, so that a report fits on one screen.
 const maxLines = 3
 
@@ -96,15 +107,21 @@ const maxSteps = 2
 
 // AddPaths sets c.Paths from the execution trace in which c was just found. It does nothing for any other cause, or nil.
 func AddPaths(c *Cause, t *exectrace.Trace, q activity.Query) {
-	if c == nil || c.spots == nil {
+	if c == nil {
+		return
+	}
+	if at := c.place.At(); at >= 0 {
+		c.spots = append(c.spots, activity.Spot{At: at, Part: c.place.Part(), IsExtra: true})
+	}
+	if c.spots == nil {
 		return
 	}
 
 	q.AboutSaving = slices.Contains(savingRules, ruleNamed(c.Rule))
 	q.AboutLocks = slices.Contains(lockRules, ruleNamed(c.Rule))
 	c.Paths = activity.Quote(t, q, c.spots...)
-	c.spots = nil // they would mean something else in another trace
-	if c.hasNoPlace {
+	c.spots, c.place = nil, nil // they would mean something else in another trace
+	if c.hasNoPlace && c.Place == nil {
 		// A report without a place ends with the first path.
 		if i := slices.IndexFunc(c.Paths, func(p grader.Path) bool { return p.Shows(c.Lines[0].Place()) }); i > 0 {
 			c.Paths[0], c.Paths[i] = c.Paths[i], c.Paths[0]
@@ -218,6 +235,9 @@ func (r *replay) causeOf(f *finding, kind grader.CauseKind, lines []Line) *Cause
 	c.link = f.link
 	c.hasNoPlace = r.lacksVariables(f.rule)
 	c.addLines(lines)
+	if f.place != nil {
+		c.setPlace(f.place())
+	}
 	c.addPrints(r.Prints)
 	return c
 }

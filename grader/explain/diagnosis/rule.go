@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -124,6 +125,7 @@ type finding struct {
 	message i18n.Text
 	format  string // the message's English format string, or "" if package observer wrote the message
 	lines   lineFinder
+	place   placeFinder // nil if the message is about no statement
 
 	// observed is the observer's name for the mistake if reportObserved made the finding, and otherwise "".
 	observed observer.Rule
@@ -153,6 +155,12 @@ func (f *finding) withLink(server, peer int) *finding {
 	return f
 }
 
+// marking records how to find the statement that the message is about, and returns f.
+func (f *finding) marking(find placeFinder) *finding {
+	f.place = find
+	return f
+}
+
 // inTerm records the term that the mistake concerns, and returns f.
 func (f *finding) inTerm(term int64) *finding {
 	f.term = term
@@ -172,6 +180,10 @@ func never() bool { return false }
 // only after the whole run was replayed. So the closure must capture copies of the server's fields, or it would see
 // their final values.
 type lineFinder func() []Line
+
+// A placeFinder returns the statement that a report marks, or nil if the trace proves none. Like a lineFinder, it is
+// called only after the whole run was replayed.
+type placeFinder func() *place.Place
 
 // A ruleContext gives a rule access to the replay, and attributes the reported findings to that rule.
 type ruleContext struct {

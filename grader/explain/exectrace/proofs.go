@@ -1,0 +1,61 @@
+package exectrace
+
+// This file tells whether a statement that the trace lists has really run. The limits in the package's comment are the
+// reason why it may not have.
+
+import (
+	"go/ast"
+	"slices"
+)
+
+// MayBeSkipped reports whether the statement at a position may be in the trace although it didn't run.
+//
+// The compiler can give the first instruction after an if statement a line number from inside a branch. That line then
+// appears in the trace even if the branch was skipped. Such a line shares its basic block with code that follows the
+// if statement. In an inlined function, that code may belong to the caller.
+func (t *Trace) MayBeSkipped(at int) bool {
+	s := t.Statement(at)
+	if s.Parent == nil {
+		return false
+	}
+	if _, inIf := s.Parent.Node.(*ast.IfStmt); !inIf {
+		return false
+	}
+
+	isPastJoin := func(other *Statement) bool {
+		if other.Function == s.Function {
+			return other.Node.Pos() >= s.Parent.Node.End()
+		}
+		return slices.ContainsFunc(t.Statements, func(call *Statement) bool {
+			return call.Function == other.Function && call.Call(s.Function.Name.Name) != nil
+		})
+	}
+	last := at
+	for last+1 < len(t.Marks) && t.Marks[last+1].InBlock {
+		last++
+	}
+	return t.FindInBlock(last, isPastJoin) >= 0
+}
+
+// IsListed reports whether the compiler's line table has s. The trace lists any other statement only together with a
+// neighbor.
+func (s *Statement) IsListed() bool { return s.isListed && !s.isNoise }
+
+// Target returns the left side of the statement's assignment to the named variable, or nil. name has the form that Name
+// returns.
+func (s *Statement) Target(name string) ast.Expr {
+	if i := slices.IndexFunc(s.assignments, func(a assignment) bool { return a.name == name }); i >= 0 {
+		return s.assignments[i].to
+	}
+	return nil
+}
+
+// OnlyAppends reports whether s has the form "x = append(x, ...)" for the named variable, and so can't shorten it.
+func (s *Statement) OnlyAppends(name string) bool {
+	call, ok := s.Assigns(name).(*ast.CallExpr)
+	if !ok || Callee(call) != "append" {
+		return false
+	}
+	_, isCut := call.Args[0].(*ast.SliceExpr)
+	return !isCut && Name(call.Args[0]) == name
+}
