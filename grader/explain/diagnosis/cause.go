@@ -234,12 +234,21 @@ func (r *replay) causeOf(f *finding, kind grader.CauseKind, lines []Line) *Cause
 	c.hint = f.hint
 	c.link = f.link
 	c.hasNoPlace = r.lacksVariables(f.rule)
+	c.Lost = nameOf(f.lost)
 	c.addLines(lines)
-	if f.place != nil {
-		c.setPlace(f.place())
-	}
+	c.pointAt(f)
 	c.addPrints(r.Prints)
 	return c
+}
+
+// pointAt gives c the omission or the place of a finding. If the needed code is missing, no statement is to blame.
+func (c *Cause) pointAt(f *finding) {
+	if f.omission != nil {
+		c.Omission = f.omission()
+	}
+	if c.Omission == nil && f.place != nil {
+		c.setPlace(f.place())
+	}
 }
 
 // lacksVariables reports whether no variable even has the name of one that the search for a rule's lines follows. The

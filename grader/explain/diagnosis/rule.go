@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
@@ -126,6 +127,10 @@ type finding struct {
 	format  string // the message's English format string, or "" if package observer wrote the message
 	lines   lineFinder
 	place   placeFinder // nil if the message is about no statement
+	// omission, if not nil, returns the missing code that the message is about, or nil. It is called like `place`.
+	omission func() *grader.Omission
+	// lost is the variable whose value a restart lost, or "".
+	lost variable
 
 	// observed is the observer's name for the mistake if reportObserved made the finding, and otherwise "".
 	observed observer.Rule
