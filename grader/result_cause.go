@@ -28,6 +28,10 @@ type Cause struct {
 	Place *Place `json:"place,omitempty"`
 	// Omission is the missing code that What is about. A cause has a Place or an Omission, but never both.
 	Omission *Omission `json:"omission,omitempty"`
+	// Lost names the variable whose value the server lost in a restart, such as log. It may be empty.
+	Lost string `json:"lost,omitempty"`
+	// Encoding is present if the server's restart didn't decode and assign the values that it had encoded.
+	Encoding *Encoding `json:"encoding,omitempty"`
 
 	// Lines lists up to three lines around which to quote the code, the most relevant first. They ran near the mistake,
 	// or declare something that it involves. Being listed here is no claim that a line is wrong.

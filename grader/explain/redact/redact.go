@@ -65,6 +65,10 @@ func failureWithoutLines(original *grader.Failure) *grader.Failure {
 	}
 	c := *f.Cause
 	f.Cause = &c
+	c.Place = nil
+	c.Omission = nil
+	c.Lost = ""
+	c.Encoding = nil
 	c.Lines = nil
 	c.Paths = nil
 	c.Others = nil
