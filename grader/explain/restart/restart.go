@@ -108,7 +108,9 @@ func (r *Restart) findEnd() {
 }
 
 // ran reports whether the restart executed a statement for which ok returns true.
-func (r *Restart) ran(ok func(*statement) bool) bool { return r.trace.Last(r.server, r.boot, r.end, ok) >= 0 }
+func (r *Restart) ran(ok func(*statement) bool) bool {
+	return r.trace.Last(r.server, r.boot, r.end, ok) >= 0
+}
 
 // findEncodes sets r.encoder, and returns the Encode calls that produced the saved bytes, or nil.
 func (r *Restart) findEncodes() []*call {

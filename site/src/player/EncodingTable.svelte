@@ -1,0 +1,97 @@
+<script lang="ts">
+  // The Encode calls of a server's last save, next to the Decode calls of its restart, with the first difference.
+  import type { Encoding } from '../base/go.d.ts';
+  import type { Lang } from '../base/lang.ts';
+  import { formatSeconds } from './format.ts';
+
+  interface Props {
+    lang: Lang;
+    encoding: Encoding;
+  }
+  let { lang, encoding }: Props = $props();
+
+  const en = {
+    caption: (saved: string, read: string) => `The state that is saved at ${saved} s, and read at ${read} s`,
+    calls: (method: string, where: string) => `${method} in ${where}`,
+    noCall: '(no call)',
+    differs: 'first difference',
+  };
+  const zh: typeof en = {
+    caption: (saved, read) => `在 ${saved} s 保存、在 ${read} s 读取的状态`,
+    calls: (method, where) => `${where} 中的 ${method}`,
+    noCall: '（没有调用）',
+    differs: '第一处差异',
+  };
+  const texts = $derived({ en, zh }[lang]);
+</script>
+
+<table>
+  <caption>{texts.caption(formatSeconds(encoding.saved), formatSeconds(encoding.restarted))}</caption>
+  <thead>
+    <tr>
+      <td></td>
+      <th scope="col">{texts.calls('Encode', encoding.encoder)}</th>
+      <th scope="col">{texts.calls('Decode', encoding.decoder)}</th>
+    </tr>
+  </thead>
+  <tbody>
+    {#each encoding.rows ?? [] as row, i (i)}
+      <tr class:differs={row.differs}>
+        <th scope="row">
+          {i + 1}
+          {#if row.differs}
+            <span role="img" aria-label={texts.differs}>≠</span>
+          {/if}
+        </th>
+        <td>{@render call(row.encoded, row.value && `= ${row.value}`)}</td>
+        <td>{@render call(row.decoded, row.assigned && `→ ${row.assigned.join(', ')}`)}</td>
+      </tr>
+    {/each}
+  </tbody>
+</table>
+<p>{encoding.difference[lang]}</p>
+
+{#snippet call(argument: string | undefined, outcome: string | undefined)}
+  {#if argument}
+    <span class="code">{argument}</span>
+    <span class="code">{outcome}</span>
+  {:else}
+    {texts.noCall}
+  {/if}
+{/snippet}
+
+<style>
+  table {
+    margin-block: 0.5rem 0.25rem;
+    border-collapse: collapse;
+    font-size: var(--s1);
+  }
+  caption {
+    font-weight: 700;
+    text-align: start;
+  }
+  th,
+  td {
+    padding: 0.2rem 0.4rem;
+    border-block-end: 1px solid var(--line);
+    text-align: start;
+    vertical-align: baseline;
+    overflow-wrap: anywhere;
+  }
+  tbody th {
+    font-weight: 400;
+    white-space: nowrap;
+  }
+  /* On a phone, the value moves below its expression. */
+  .code {
+    display: inline-block;
+    font-family: var(--mono);
+  }
+  .differs {
+    color: var(--broken);
+  }
+  p {
+    margin: 0.25rem 0;
+    overflow-wrap: anywhere;
+  }
+</style>
