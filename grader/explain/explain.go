@@ -34,9 +34,9 @@ type Options struct {
 	Variables bool
 	// SamplesVariables finds them faster, but without the exact times of their changes, which only files and --state need.
 	SamplesVariables bool
-	// Report, if not nil, renders the only output that will be made from the result. Finding the variables repeats
-	// the run, so they are left out if that output wouldn't show them.
-	Report func() string
+	// ShowsVariables, if not nil, reports whether any output will show the variables of a test. Finding them repeats
+	// the run, so they are left out otherwise.
+	ShowsVariables func(*grader.TestResult) bool
 	// PointOfNoReturn adds the virtual time after which the failure was unavoidable.
 	PointOfNoReturn bool
 
@@ -95,7 +95,8 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 
 	var facts grader.Facts
 	switch {
-	case !o.wantsVariables(f):
+	case !o.Variables:
+	case o.ShowsVariables != nil && !o.ShowsVariables(t):
 	case o.Batch != nil:
 		err = o.Batch.addVariables(ctx, p, res)
 	case o.SamplesVariables:
@@ -113,19 +114,6 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 // add adds findings to a failure.
 func add(lab *grader.Lab, f *grader.Failure, found diagnosis.Findings) {
 	*f = diagnosis.Choose(lab, *f, found)
-}
-
-// wantsVariables reports whether to find the variables of f.
-func (o Options) wantsVariables(f *grader.Failure) bool {
-	if !o.Variables || o.Report == nil {
-		return o.Variables
-	}
-
-	// If the report omits even the smallest table of variables, it would also omit the real one.
-	f.State = []grader.StateRow{{Field: "x", Values: []string{"0"}, Relevant: true}}
-	withTable := o.Report()
-	f.State = nil
-	return withTable != o.Report()
 }
 
 // moveShownFailureFirst returns the tests of res, reordered to begin with the failure that a report will probably

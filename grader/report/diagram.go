@@ -12,15 +12,15 @@ import (
 // in the diagram.
 const laneWidth = 4
 
-// writeSpaceTimeDiagram draws the events of f. Time runs down, each server and client has a vertical lane, and
+// writeSpaceTimeDiagram draws events. Time runs down, each server and client has a vertical lane, and
 // messages are arrows between lanes. The event that broke the property is marked:
 //
 //	              server
 //	              0   1   2
 //	  1.204000 s  ●───▶   │   Raft.AppendEntries
 //	✗ 2.384012 s  │   │   ●   applies "x7" at index 5
-func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
-	events, nodes := assignLanes(f.Events)
+func (r *Report) writeSpaceTimeDiagram(all []grader.TimelineEvent, servers int) {
+	events, nodes := assignLanes(all)
 	n, digits := len(nodes), 0
 	for _, e := range events {
 		digits = max(digits, len(formatTime(e.Time)))
@@ -28,7 +28,7 @@ func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
 	left := 4 + digits + 2
 	room := r.opts.Width - left - n*laneWidth
 
-	r.writeLaneHeadings(left, nodes, f.Servers)
+	r.writeLaneHeadings(left, nodes, servers)
 
 	empty := r.drawRow(n, grader.TimelineEvent{Server: -1, Peer: -1})
 	for _, e := range events {

@@ -163,12 +163,10 @@ func (r *Report) closingFor(res *grader.Result) closing {
 // endWithFailure explains the failure to fix first. The long sections come first, then the code, and then the words.
 func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing) {
 	t := p.Example
-	f, o := r.openBrief(t)
+	f := t.Failure
+	s := r.sectionsOf(f, r.isDetailed(res))
 	c.label, c.command = r.localize(runItLabel), r.replayCommand(t)
 	if r.isDetailed(res) {
-		f = r.withRelevantEvents(t.Failure)
-		o.Code = opening.Code(f, true)
-
 		// Repeating a test that ran alone adds nothing, except that grade race shows the stacks. An interrupted grading has
 		// no Command, and only seems to have one test.
 		isRepeat := hasOneTest(res) && r.opts.Ending.Command != "" && f.Property != propertyname.RaceFreedom
@@ -185,16 +183,17 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 		r.writeRemark()
 		r.writeClosing(c)
 	})
-	place := opening.Focus(f, o.Code)
-	quotes := placeLast(takeFromHistory(f, o.Code, place), place)
+	place := opening.Focus(f, s.code)
+	history, quotes := takeFromHistory(s.history, s.code, place)
+	s.history, quotes = history, placeLast(quotes, place)
 
 	r.writeRule(t)
 	r.writeProperty(f)
 	r.writeFailedRuns(t)
 	if r.isDetailed(res) {
-		r.writeDetails(f, o.Code)
+		r.writeDetails(f, s)
 	} else {
-		r.writeClues(f, o)
+		r.writeClues(f, s)
 	}
 	r.writeCode(f, r.fitAbove(words, f, quotes, place))
 	io.WriteString(r.w, words)

@@ -18,8 +18,8 @@ func renderForTerminal(o report.Options, e report.Ending, write func(*report.Rep
 	var out, last strings.Builder
 	e.Out, e.Command = &last, "grade 'my lab'"
 	o.Ending = &e
-	o.Replay = func(t *grader.TestResult) string {
-		return fmt.Sprintf("grade %s/%s --seed %d", t.Part, t.Name, t.Failure.Seed)
+	o.Replay = func(t *grader.TestResult, seed uint64) string {
+		return fmt.Sprintf("grade %s/%s --seed %d", t.Part, t.Name, seed)
 	}
 	write(report.New(&out, o))
 	return out.String() + "Saved a file\n" + last.String()

@@ -19,27 +19,26 @@ func indexOfPlace(lines []opening.Line, place string) int {
 	return slices.IndexFunc(lines, func(l opening.Line) bool { return l.Place() == place })
 }
 
-// takeFromHistory moves the code with the place from the history of f's key to the quotes, if only the history has it.
-// f must be a copy of the test's failure.
-func takeFromHistory(f *grader.Failure, quotes []opening.Quote, place string) []opening.Quote {
-	if f.KeyHistory == nil || indexOfPlace(opening.Lines(quotes), place) >= 0 {
-		return quotes
+// takeFromHistory moves the code with the place from a key's history to the quotes, if only the history has it. It
+// changes neither argument. h may be nil.
+func takeFromHistory(h *grader.KeyHistory, quotes []opening.Quote, place string) (*grader.KeyHistory, []opening.Quote) {
+	if h == nil || indexOfPlace(opening.Lines(quotes), place) >= 0 {
+		return h, quotes
 	}
-	for i, row := range slices.Backward(f.KeyHistory.Rows) {
-		code := opening.RowCode(f.KeyHistory, i)
+	for i, row := range slices.Backward(h.Rows) {
+		code := opening.RowCode(h, i)
 		if indexOfPlace(code.Lines, place) < 0 {
 			continue
 		}
 
-		history := *f.KeyHistory
-		history.Rows = slices.Clone(history.Rows)
-		history.Rows[i].Lines = nil
-		f.KeyHistory = &history
+		rest := *h
+		rest.Rows = slices.Clone(h.Rows)
+		rest.Rows[i].Lines = nil
 
 		code.Title = i18n.Sprintf("The code of the history's row at %s:", "历史中 %s 那一行的代码：", formatMilliseconds(row.Time))
-		return append(slices.Clip(quotes), code)
+		return &rest, append(slices.Clip(quotes), code)
 	}
-	return quotes
+	return h, quotes
 }
 
 // placeLast reorders quotes to end with the function that has the place. Without one, they end with the first quote.

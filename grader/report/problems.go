@@ -106,10 +106,8 @@ func (r *Report) commandFor(p ranking.Problem) string {
 		return "" // a result stores commands only for failing runs
 	}
 
-	// Options.Replay reads the run from a Failure.
-	t := &grader.TestResult{Failure: &grader.Failure{Violation: grader.Violation{Seed: p.Advice.Seed}}}
-	t.Part, t.Name, _ = strings.Cut(p.Advice.Test, "/")
-	return r.replayCommand(t)
+	part, name, _ := strings.Cut(p.Advice.Test, "/")
+	return r.opts.Replay(&grader.TestResult{Part: part, Name: name}, p.Advice.Seed)
 }
 
 // failuresOf returns the failure of each failing test in res.

@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/explain/shards"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
@@ -97,11 +98,9 @@ func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
 	}
 
 	if f := p.Test.Failure; f != nil && f.Seed == p.Run.Seed && !info.Passed {
-		shown := *f
 		n := min(max(p.Hints, 0), len(f.Hints))
-		shown.Hints = f.Hints[:n]
 		info.MoreHints = len(f.Hints) - n
-		info.Failure = opening.ForPage(&shown)
+		info.Failure = opening.ForPage(redact.Hints(f, n))
 	}
 
 	for i := range t.Records {

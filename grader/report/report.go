@@ -36,9 +36,9 @@ type Options struct {
 	// Code, if not nil, holds the student's folder, to quote lines from. If that folder is only a part of the student's
 	// module, the report also tries to open names such as "../client.go".
 	Code fs.FS
-	// Replay, if not nil, returns the command that repeats a test's first failing run.
-	// Otherwise, the report shows the command in the Failure.
-	Replay func(*grader.TestResult) string
+	// Replay, if not nil, returns the command that repeats a run of a test. For advice, t has only its part and its
+	// name. Without Replay, the report shows the command in the Failure.
+	Replay func(t *grader.TestResult, seed uint64) string
 	// WithFlags, if not nil, completes a suggested command such as "grade race" with the arguments that select the
 	// student's lab and folder.
 	WithFlags func(command string) string

@@ -170,9 +170,9 @@ func (a *app) writeReport(args []js.Value) (any, error) {
 	return toJSON(text.String()), nil
 }
 
-// replayCommand returns the command that repeats a test's first failing run in a terminal.
-func (a *app) replayCommand(t *grader.TestResult) string {
-	return a.withFlags("grade " + wording.RunArguments(t.Part+"/"+t.Name, t.Failure.Seed))
+// replayCommand returns the command that repeats a run of a test in a terminal.
+func (a *app) replayCommand(t *grader.TestResult, seed uint64) string {
+	return a.withFlags("grade " + wording.RunArguments(t.Part+"/"+t.Name, seed))
 }
 
 // withFlags completes a command that the report suggests, so that it works in the root of the checkout.

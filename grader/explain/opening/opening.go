@@ -53,6 +53,7 @@ func Of(f *grader.Failure) Opening {
 	o := Opening{
 		Message: f.Message, Notes: append(Withheld(f), Notes(f)...), Cause: f.Cause, Proven: f.Cause.IsProven(),
 		Conclusion: conclusion(f), Code: Code(f, false), Line: parsePlace(Place(f)), Property: property(f),
+		Observation: Observation(f),
 	}
 	if lines := Leads(f); lines != nil && o.Line != nil {
 		o.Line.Function = lines[0].Function
@@ -60,16 +61,18 @@ func Of(f *grader.Failure) Opening {
 	if o.Line != nil {
 		o.Line.Panics = f.Property == string(check.NoPanic) && Place(f) == f.Code
 	}
-	if len(f.Evidence) > 0 && !slices.Contains(f.KeyEvidence, f.Evidence[0]) {
-		o.Observation = f.Evidence[0]
-	}
-
-	// The clients' operations and a panic's stack have their own sections.
-	hasSection := len(f.History) > 0 || f.StuckOperation != 0 || f.Kind == check.Fault
-	if NeedsDifference(f) && !MessageHasFound(f) && !hasSection {
+	if ShowsDifference(f) {
 		o.Expected, o.Found = f.Expected, f.Found
 	}
 	return o
+}
+
+// Observation returns the field of that name in the opening of f.
+func Observation(f *grader.Failure) i18n.Text {
+	if len(f.Evidence) == 0 || slices.Contains(f.KeyEvidence, f.Evidence[0]) {
+		return i18n.Text{}
+	}
+	return f.Evidence[0]
 }
 
 // Withheld returns the sentences about what the sandbox withheld from the given failing runs. They come before all
@@ -213,17 +216,24 @@ func parsePlace(place string) *Line {
 	return &Line{File: place[:colon], Line: n}
 }
 
-// NeedsDifference reports whether a short report should show f.Expected and f.Found. They add little once the cause is
-// known, unless they contain the clients' operations or the numbers of an exceeded budget.
-func NeedsDifference(f *grader.Failure) bool {
+// IsExplained reports whether the cause of f says what went wrong, and has code to show.
+func IsExplained(f *grader.Failure) bool {
 	c := f.Cause
-	hasReason := f.Unfinished || (c != nil && len(c.Lines) > 0 && !c.What.IsZero())
-	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
+	return f.Unfinished || (c != nil && len(c.Lines) > 0 && !c.What.IsZero())
 }
 
-// MessageHasFound reports whether f's message already contains f.Found, as the message about an exceeded limit does.
-func MessageHasFound(f *grader.Failure) bool {
-	return len(f.History) == 0 && !f.Found.IsZero() && strings.Contains(f.Message.En, f.Found.En)
+// ShowsDifference reports whether a short explanation shows f.Expected and f.Found.
+func ShowsDifference(f *grader.Failure) bool {
+	switch {
+	case f.Expected.IsZero() && f.Found.IsZero():
+		return false
+	case len(f.History) > 0, f.StuckOperation != 0, f.Kind == check.Fault:
+		return false // the clients' operations and a panic's stack have their own sections
+	case !f.Found.IsZero() && strings.Contains(f.Message.En, f.Found.En):
+		return false // for example, the message about an exceeded limit has the number
+	}
+	// They add little once the cause is known, except for the numbers of an exceeded budget.
+	return !IsExplained(f) || f.Kind == check.Budget
 }
 
 // OtherEvidence returns the evidence of f that is not among the notes of its opening.

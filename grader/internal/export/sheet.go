@@ -342,7 +342,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	switch {
 	case o.HideSeeds:
 	case o.Replay != nil:
-		x.Again = o.Replay(t)
+		x.Again = o.Replay(t, f.Seed)
 	default:
 		x.Again = f.Replay
 	}

@@ -101,7 +101,7 @@ names. The end of your file lists the fields and methods that you can use.`,
 				return i18n.Errorf("there is no case %q: expected a number from 1 to %d",
 					"没有病例 %q：应为 1 到 %d 之间的数", args[0], len(cases))
 			}
-			f.show.Replay = func(*grader.TestResult) string { return "grade clinic " + args[0] + c.LangFlag() }
+			f.show.Replay = func(*grader.TestResult, uint64) string { return "grade clinic " + args[0] + c.LangFlag() }
 			if cmd.Flags().Changed("hints") {
 				f.caseHints = f.show.Hints
 			}
@@ -164,7 +164,7 @@ func (c *Commands) startCase(
 	}
 	c.printParagraph(c.Tr("The function is in %s, above the names that you can use. Repair it, then test it:",
 		"这个函数在 %s 里，函数下面列出了可用的名字。改好之后测试：", file))
-	fmt.Fprintf(c.Stdout, "    %s\n\n", f.show.Replay(nil))
+	fmt.Fprintf(c.Stdout, "    %s\n\n", f.show.Replay(nil, 0))
 	c.printCaseHints(f, k, study)
 	return nil
 }

@@ -5,7 +5,6 @@ package student
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
@@ -62,11 +61,6 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 		o := explain.Options{Variables: !repair.IsScript(v.Failed)}
 		if err := explain.Failures(ctx, program, explain.Alone(v.Failed), o); err != nil {
 			return session.NoVerdict(err)
-		}
-		if !strings.HasPrefix(v.Failed.Failure.Code, file+":") {
-			// The server stopped in our part of it, such as raft.go. The report would mark that line, and might
-			// quote it from any raft.go in the current folder.
-			v.Failed.Failure.Code = ""
 		}
 		c.Report(c.Stdout, f.show).Failure(v.Failed)
 		fmt.Fprintln(c.Stdout)

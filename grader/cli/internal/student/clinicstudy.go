@@ -148,7 +148,7 @@ func (c *Commands) printCaseHints(f *clinicFlags, k *clinic.Case, study *casestu
 		c.printParagraph(c.Tr("Hint %d for this case: ", "本病例的提示 %d：", i+1) + plainText(hint.In(c.Lang)))
 	}
 	if f.caseHints <= len(study.Hints) {
-		c.Print("For a hint: %s --hints %d\n", "查看提示：%s --hints %d\n", f.show.Replay(nil), f.caseHints+1)
+		c.Print("For a hint: %s --hints %d\n", "查看提示：%s --hints %d\n", f.show.Replay(nil, 0), f.caseHints+1)
 		return
 	}
 

@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -101,7 +100,10 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if c.JSON || len(outs) > 0 || f.save != "" || f.html != "" {
 		details.SamplesVariables = false
 	} else if g.defersWarnings(res, f.show.Verbose) {
-		details.Report = func() string { return c.previewReport(g, res, f.show) }
+		details.ShowsVariables = func(t *grader.TestResult) bool {
+			shown, _ := g.visibleResult(res) // only now does res have its causes
+			return c.Report(c.Stdout, f.show).ShowsVariables(shown, t)
+		}
 	}
 	if err := g.explain(ctx, program, res, details, run); err != nil {
 		return c.endWithoutVerdict(run, err)
@@ -158,14 +160,6 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return session.ExitWith(session.ExitBuild)
 	}
 	return exitStatus(res)
-}
-
-// previewReport returns the report that the student would see for res.
-func (c *Commands) previewReport(g *grading, res *grader.Result, o report.Options) string {
-	var b strings.Builder
-	shown, _ := g.visibleResult(res)
-	report.New(&b, c.WithStyle(c.Stdout, o)).Result(shown)
-	return b.String()
 }
 
 // endWithoutVerdict returns the error with which a grading ends before its report. If the user interrupted the grading,

@@ -200,8 +200,8 @@ func (g *grading) startGoTestCheck(ctx context.Context, p *grader.Program) (wait
 	return check
 }
 
-// replayCommand returns the command that repeats a test's first failing run.
-func (g *grading) replayCommand(t *grader.TestResult) string {
+// replayCommand returns the command that repeats a run of a test.
+func (g *grading) replayCommand(t *grader.TestResult, seed uint64) string {
 	if repair.IsScript(t) {
 		return "" // only the judge of an exam runs these
 	}
@@ -220,9 +220,9 @@ func (g *grading) replayCommand(t *grader.TestResult) string {
 	case isDir(name):
 		command = "grade --run"
 	case g.course == nil: // a course file may have another default seed
-		return g.withFlags("grade " + wording.RunArguments(name, t.Failure.Seed))
+		return g.withFlags("grade " + wording.RunArguments(name, seed))
 	}
-	return g.withFlags(fmt.Sprintf("%s %s --seed %d", command, shell.Quote(name), t.Failure.Seed))
+	return g.withFlags(fmt.Sprintf("%s %s --seed %d", command, shell.Quote(name), seed))
 }
 
 // withFlags completes a command that a report suggests, so that it works on the same code as this grading. It appends

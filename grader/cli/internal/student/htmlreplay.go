@@ -89,7 +89,7 @@ func (c *Commands) newReplayPage(
 		Lang: c.Lang, Lab: lab, Test: t, Run: &t.Runs[0], Trace: b, Variables: variables, Hints: show.Hints,
 	}
 	if t.Failure != nil {
-		p.Again = show.Replay(t)
+		p.Again = show.Replay(t, t.Failure.Seed)
 		for i := range t.Runs {
 			if t.Runs[i].Seed == t.Failure.Seed {
 				p.Run = &t.Runs[i]

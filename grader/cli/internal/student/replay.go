@@ -166,7 +166,7 @@ func (c *Commands) programFor(
 }
 
 // fileReplayCommand returns a callback for report.Options.Replay that suggests "grade replay FILE".
-func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.TestResult) string {
+func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.TestResult, uint64) string {
 	command := "grade replay " + shell.Quote(file)
 	if len(dirs) > 0 {
 		command += " " + shell.Quote(dirs[0])
@@ -178,7 +178,7 @@ func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.Tes
 		command += " --edition " + g.edition
 	}
 	command += grader.Raft(g.raft).Flag() + g.langFlag
-	return func(*grader.TestResult) string { return command }
+	return func(*grader.TestResult, uint64) string { return command }
 }
 
 // replayFile repeats the run that is saved in the given file. dirs contains the other positional arguments.
@@ -231,10 +231,10 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 			return session.NoVerdict(err)
 		}
 		// Any of the runs may have the advice.
-		f.show.Replay = func(t *grader.TestResult) string {
+		f.show.Replay = func(t *grader.TestResult, seed uint64) string {
 			one := *g
-			one.seed, one.seeds = t.Failure.Seed, 1
-			return one.fileReplayCommand(file, dirs)(t)
+			one.seed, one.seeds = seed, 1
+			return one.fileReplayCommand(file, dirs)(t, seed)
 		}
 	}
 

@@ -155,7 +155,7 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, g *grading) {
 
 	if len(bad) > 0 {
 		worst := &grader.TestResult{Part: bad[0].Part, Name: bad[0].Name, Failure: bad[0].First}
-		fmt.Fprintf(c.Stdout, "\n%s%s\n", c.Tr("Reproduce  ", "重现  "), g.replayCommand(worst))
+		fmt.Fprintf(c.Stdout, "\n%s%s\n", c.Tr("Reproduce  ", "重现  "), g.replayCommand(worst, worst.Failure.Seed))
 	}
 }
 

@@ -46,8 +46,8 @@ func (g *Grading) Report(o report.Options) string {
 		code[name] = &fstest.MapFile{Data: []byte(text)}
 	}
 	o.Code, o.Hints = code, 1
-	o.Replay = func(t *grader.TestResult) string {
-		return "grade " + wording.RunArguments(t.Part+"/"+t.Name, t.Failure.Seed)
+	o.Replay = func(t *grader.TestResult, seed uint64) string {
+		return "grade " + wording.RunArguments(t.Part+"/"+t.Name, seed)
 	}
 
 	var out strings.Builder

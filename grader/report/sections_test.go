@@ -1,4 +1,4 @@
-package explain
+package report_test
 
 import (
 	"strings"
@@ -8,7 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-func TestVariablesAreWantedOnlyIfShown(t *testing.T) {
+func TestShowsVariablesPredictsTheReport(t *testing.T) {
 	for _, c := range []struct {
 		name       string
 		unfinished bool
@@ -24,13 +24,19 @@ func TestVariablesAreWantedOnlyIfShown(t *testing.T) {
 		res := &grader.Result{Status: grader.Failed, Parts: []grader.PartResult{{Tests: []grader.TestResult{
 			{Name: "a", Status: grader.Failed, Failure: f}, {Name: "b", Status: grader.Passed},
 		}}}}
-		o := Options{Variables: true, Report: func() string {
-			var b strings.Builder
-			report.New(&b, c.show).Result(res)
-			return b.String()
-		}}
-		if got := o.wantsVariables(f); got != c.want || f.State != nil {
-			t.Errorf("%s: got %t and the variables %v, want %t and none", c.name, got, f.State, c.want)
+		var b strings.Builder
+		r := report.New(&b, c.show)
+		if got := r.ShowsVariables(res, &res.Parts[0].Tests[0]); got != c.want {
+			t.Errorf("%s: ShowsVariables is %t, want %t", c.name, got, c.want)
+		}
+		if r.ShowsVariables(res, &grader.TestResult{Name: "hidden", Failure: f}) {
+			t.Errorf("%s: ShowsVariables is true for a test that the result lacks", c.name)
+		}
+
+		f.State = []grader.StateRow{{Field: "x", Values: []string{"0"}, Relevant: true}}
+		r.Result(res)
+		if got := strings.Contains(b.String(), "Your variables"); got != c.want {
+			t.Errorf("%s: the report has variables: %t, want %t", c.name, got, c.want)
 		}
 	}
 }
