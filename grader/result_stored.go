@@ -4,13 +4,13 @@ package grader
 //
 //   - Format 1 (release 0.1) has other keys, some plain strings where there are objects now, and texts only in English.
 //     FromFormat1 converts it.
-//   - Format 2 is the current one, and has only gained fields. Result.Upgrade derives Failure.EvidenceWithLines and the
-//     marks of idle waits. The kinds of waits and of causes are derived from their texts while they are decoded. Of the
-//     causes, that works only for the kind "wrong".
+//   - Format 2 is the current one, and has only gained fields. Result.Upgrade derives Failure.EvidenceWithLines, the
+//     marks of idle waits and the place of a panic. The kinds of waits and of causes are derived from their texts while
+//     they are decoded. Of the causes, that works only for the kind "wrong".
 //
-// Other fields can't be derived, and stay empty: Result.Rules, TestResult.MITName, TestResult.WaivedRuns and the
-// heading of a key's history. Results up to release 0.10 also lack the paths of a cause, and the functions of source
-// lines.
+// Other fields can't be derived, and stay empty: Result.Rules, TestResult.MITName, TestResult.WaivedRuns, the
+// heading of a key's history, omissions and all other places. Results up to release 0.10 also lack the paths of a cause,
+// and the functions of source lines.
 
 import (
 	"bytes"
@@ -18,6 +18,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -131,9 +132,28 @@ func (f *Failure) upgrade() {
 	}
 
 	f.Activity = MarkIdleWaits(f.Activity)
+	f.derivePanicPlace()
 	for _, e := range f.Evidence {
 		if revealsLine(e) && !slices.Contains(f.EvidenceWithLines, e) {
 			f.EvidenceWithLines = append(f.EvidenceWithLines, e)
+		}
+	}
+}
+
+// derivePanicPlace gives the cause of a panic its place, which the stack trace proves. The first line of any other
+// stored cause may be a bystander, so its code is quoted without a mark.
+func (f *Failure) derivePanicPlace() {
+	c := f.Cause
+	if f.Property != string(check.NoPanic) || c == nil || c.Place != nil || len(c.Lines) == 0 {
+		return
+	}
+
+	l := c.Lines[0]
+	isAboutPanic := c.Is(CauseStop) || c.What.IsZero() // as opposed to an earlier step that led to it
+	if isAboutPanic && l.Place() == f.Code {
+		c.Place = &Place{
+			File: l.File, Line: l.Line, Function: l.Function, Verb: Panics, Label: i18n.New("panics", "发生 panic"),
+			Server: c.Server, Time: c.Time,
 		}
 	}
 }

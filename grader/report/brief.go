@@ -93,6 +93,7 @@ func (r *Report) writeWords(label string, p ranking.Problem) {
 	default:
 		r.writeSentence(opening.Of(f).Conclusion, r.style.plain)
 	}
+	r.writeSentence(opening.Missing(f.Cause), r.style.plain)
 	for _, note := range opening.Notes(f) {
 		r.writeSentence(note, r.style.plain)
 	}
@@ -116,7 +117,7 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	r.writeText("", r.tr("%s fails. The full report follows.",
 		"%s 未通过。完整的报告稍后给出。", fullName(t)), r.style.bad)
 	r.writeWords("", ranking.FailureProblem(t))
-	r.quote("  ", opening.CauseLines(f.Cause))
+	r.quote("  ", opening.MarkedLines(f.Cause))
 	if f.KeyHistory != nil && !ranking.HasLines(f) && !f.Unfinished {
 		r.writeKeyHistory(f.KeyHistory)
 	}

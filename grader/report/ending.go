@@ -183,9 +183,8 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 		r.writeRemark()
 		r.writeClosing(c)
 	})
-	place := opening.Focus(f, s.code)
-	history, quotes := takeFromHistory(s.history, s.code, place)
-	s.history, quotes = history, placeLast(quotes, place)
+	history, quotes := takeFromHistory(s.history, s.code, opening.Focus(f, s.code))
+	s.history, quotes = history, focusLast(quotes)
 
 	r.writeRule(t)
 	r.writeProperty(f)
@@ -195,7 +194,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 	} else {
 		r.writeClues(f, s)
 	}
-	r.writeCode(f, r.fitAbove(words, f, quotes, place))
+	r.writeCode(f, r.fitAbove(words, f, quotes))
 	io.WriteString(r.w, words)
 }
 
@@ -207,7 +206,7 @@ func (r *Report) endWithWarning(res *grader.Result, p ranking.Problem, c closing
 		r.writeRace(*p.Race)
 	} else if p.Advice.Code != nil {
 		r.writeSection(p.Tests[0], "")
-		r.writeQuotes(placeLast(p.Advice.Code, cmp.Or(p.Line, new(opening.Line)).Place()))
+		r.writeQuotes(focusLast(p.Advice.Code))
 	}
 
 	r.printf("\n")

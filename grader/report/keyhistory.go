@@ -14,7 +14,7 @@ import (
 
 // writeKeyHistory writes the few rows of a history that matter most.
 func (r *Report) writeKeyHistory(h *grader.KeyHistory) {
-	var short grader.KeyHistory
+	short := grader.KeyHistory{Place: h.Place}
 	for _, row := range h.Rows {
 		if !row.Minor {
 			row.Omitted = 0
@@ -51,11 +51,7 @@ func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 		for _, detail := range row.Details {
 			r.writeText(indent, r.localize(detail), r.style.plain)
 		}
-		code := opening.RowCode(h, i)
-		if !code.Legend.IsZero() {
-			r.writeText("    ", r.localize(code.Legend), r.style.plain)
-		}
-		r.quote("    ", r.linesToQuote(code))
+		r.quote("    ", r.linesToQuote(opening.RowCode(h, i)))
 	}
 
 	for _, note := range h.Notes {
@@ -69,7 +65,7 @@ func (r *Report) writeHistoryRow(row grader.KeyRow, timeWidth, whoWidth int, wit
 	if !row.Mark.IsZero() {
 		mark, style = r.style.bad(r.glyph.mark), r.style.bold
 	}
-	what := strings.ReplaceAll(r.localize(row.What), "→", r.glyph.arrow)
+	what := r.formatNote(row.What)
 	for _, l := range row.Lines {
 		switch {
 		case l.Text != "":

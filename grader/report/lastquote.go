@@ -1,7 +1,7 @@
 package report
 
-// This file arranges the code of an explanation for a terminal, so that the function with the failure's place is
-// directly above the words. A place is a text such as "raft/raft.go:42", or "" if the failure has none.
+// This file arranges the code of an explanation for a terminal, so that the function with the focus is directly above
+// the words. The focus is the failure's place, or else the line around which its code was quoted (opening.Focus).
 
 import (
 	"regexp"
@@ -14,51 +14,53 @@ import (
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
-// indexOfPlace returns the index of the line at the given place, or -1.
-func indexOfPlace(lines []opening.Line, place string) int {
-	return slices.IndexFunc(lines, func(l opening.Line) bool { return l.Place() == place })
+// indexOfFocus returns the index of the line with IsFocus, or -1.
+func indexOfFocus(lines []opening.Line) int {
+	return slices.IndexFunc(lines, func(l opening.Line) bool { return l.IsFocus })
 }
 
-// takeFromHistory moves the code with the place from a key's history to the quotes, if only the history has it. It
-// changes neither argument. h may be nil.
-func takeFromHistory(h *grader.KeyHistory, quotes []opening.Quote, place string) (*grader.KeyHistory, []opening.Quote) {
-	if h == nil || indexOfPlace(opening.Lines(quotes), place) >= 0 {
+// takeFromHistory moves the code at the position `focus` from a key's history to the quotes, if only the history has
+// it. It changes neither argument. h may be nil.
+func takeFromHistory(h *grader.KeyHistory, quotes []opening.Quote, focus string) (*grader.KeyHistory, []opening.Quote) {
+	if h == nil || indexOfFocus(opening.Lines(quotes)) >= 0 {
 		return h, quotes
 	}
-	for i, row := range slices.Backward(h.Rows) {
-		code := opening.RowCode(h, i)
-		if indexOfPlace(code.Lines, place) < 0 {
-			continue
-		}
-
-		rest := *h
-		rest.Rows = slices.Clone(h.Rows)
-		rest.Rows[i].Lines = nil
-
-		code.Title = i18n.Sprintf("The code of the history's row at %s:", "历史中 %s 那一行的代码：", formatMilliseconds(row.Time))
-		return &rest, append(slices.Clip(quotes), code)
+	i, code := opening.FocusRow(h, focus)
+	if i < 0 {
+		return h, quotes
 	}
-	return h, quotes
+
+	rest := *h
+	rest.Rows = slices.Clone(h.Rows)
+	rest.Rows[i].Lines = nil
+	if slices.ContainsFunc(code.Lines, func(l opening.Line) bool { return l.IsPlace }) {
+		rest.Place = nil // another row with the same line must not inherit the mark
+	}
+
+	// The history may have left the screen, so the title repeats the row.
+	row := h.Rows[i]
+	code.Title = i18n.Sprintf("At %s, %v: %v", "%s 时，%v：%v", formatMilliseconds(row.Time), row.Who, row.What)
+	return &rest, append(slices.Clip(quotes), code)
 }
 
-// placeLast reorders quotes to end with the function that has the place. Without one, they end with the first quote.
+// focusLast reorders quotes to end with the function that has the focus. Without one, they end with the first quote.
 // The quotes after that one matter less and less, so they move to the front in reverse order.
-func placeLast(quotes []opening.Quote, place string) []opening.Quote {
+func focusLast(quotes []opening.Quote) []opening.Quote {
 	if len(quotes) == 0 {
 		return nil
 	}
-	main := max(0, slices.IndexFunc(quotes, func(q opening.Quote) bool { return indexOfPlace(q.Lines, place) >= 0 }))
+	main := max(0, slices.IndexFunc(quotes, func(q opening.Quote) bool { return indexOfFocus(q.Lines) >= 0 }))
 	last := quotes[main]
-	last.Lines, last.Whole = functionLast(last.Lines, place), functionLast(last.Whole, place)
+	last.Lines, last.Whole = functionLast(last.Lines), functionLast(last.Whole)
 
 	later := slices.Clone(quotes[main+1:])
 	slices.Reverse(later)
 	return slices.Concat(later, quotes[:main], []opening.Quote{last})
 }
 
-// functionLast moves the lines under the same heading as the place to the end.
-func functionLast(lines []opening.Line, place string) []opening.Line {
-	at := indexOfPlace(lines, place)
+// functionLast moves the lines under the same heading as the focus to the end.
+func functionLast(lines []opening.Line) []opening.Line {
+	at := indexOfFocus(lines)
 	if at < 0 {
 		return lines
 	}
@@ -73,14 +75,14 @@ func functionLast(lines []opening.Line, place string) []opening.Line {
 	return slices.Concat(lines[:from], lines[to:], lines[from:to])
 }
 
-// fitAbove cuts the lines below the place in a result of placeLast, until the place fits on the screen together with
+// fitAbove cuts the lines below the focus in a result of focusLast, until the focus fits on the screen together with
 // the words. Earlier lines merely scroll away.
-func (r *Report) fitAbove(words string, f *grader.Failure, quotes []opening.Quote, place string) []opening.Quote {
+func (r *Report) fitAbove(words string, f *grader.Failure, quotes []opening.Quote) []opening.Quote {
 	if len(quotes) == 0 || r.opts.Ending.Rows == 0 {
 		return quotes
 	}
 	q := &quotes[len(quotes)-1]
-	at := indexOfPlace(q.Lines, place)
+	at := indexOfFocus(q.Lines)
 	fits := func() bool {
 		// The row of the heading stands for that of the shell's prompt.
 		rest := opening.Quote{Lines: q.Lines[at:], Whole: q.Lines[at:], Sends: q.Sends}

@@ -218,9 +218,12 @@ func (r *Report) writeWarning(p ranking.Problem) {
 
 // describeWarning returns the title of a data race or a piece of advice, with its place and its test.
 func (r *Report) describeWarning(p ranking.Problem) string {
-	remark := p.Effect
+	remark, where := p.Effect, p.Where
 	if p.Line != nil {
-		remark = i18n.Sprintf("%s; %v", "%s；%v", p.Line.Place(), p.Effect)
+		where = i18n.Verbatim(p.Line.Place())
+	}
+	if !where.IsZero() {
+		remark = i18n.Sprintf("%v; %v", "%v；%v", where, p.Effect)
 	}
 	return r.withRemark(r.formatInLine(p.Title), remark)
 }

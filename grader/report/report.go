@@ -187,7 +187,7 @@ func newPalette(on bool) palette {
 type glyphs struct {
 	rule, lane, dot, dash, right, left, mark, bar, barBegin, barEnd, arrow, times string
 
-	// pointer marks the line to read first, which may be correct. A proven fault gets `mark` instead.
+	// pointer marks a place. A panic and a compiler's error get `mark` instead.
 	pointer string
 }
 

@@ -34,10 +34,12 @@ type Item struct {
 	// Code is the code that ran, if it is known.
 	Code []opening.Quote `json:"code,omitempty"`
 
-	// Title is the first sentence of Text, and Detail is the rest without its places. Line is the first place, or nil.
-	Title  i18n.Text     `json:"-"`
-	Detail i18n.Text     `json:"detail,omitzero"`
-	Line   *opening.Line `json:"-"`
+	// Title is the first sentence of Text, and Detail is the rest without its places.
+	Title  i18n.Text `json:"-"`
+	Detail i18n.Text `json:"detail,omitzero"`
+	// Line is the place, or nil. Where describes it. Without a place, Where names the function of Code.
+	Line  *opening.Line `json:"-"`
+	Where i18n.Text     `json:"-"`
 	// Seed is the seed of a run of Test that shows the mistake.
 	Seed uint64 `json:"-"`
 	// BreaksRule is set if a server did something that Raft forbids, as opposed to wasting messages, for example.
@@ -59,8 +61,9 @@ func Items(res *grader.Result) (items []Item) {
 	for i, remarks := range selectRemarks(findings) {
 		for _, r := range remarks {
 			item := Item{Test: tests[i].Part + "/" + tests[i].Name, Text: r.text(), Title: r.title, Detail: r.detail}
-			o := opening.Of(&grader.Failure{Explanation: grader.Explanation{Cause: r.cause}})
-			item.Line, item.Code = o.Line, o.Code
+			if r.isLocated() {
+				item.Line, item.Where, item.Code = opening.PlaceLine(r.cause.Place), where(r.cause), opening.CauseCode(r.cause)
+			}
 			item.Seed, item.BreaksRule = r.seed, r.breaksRule
 			items = append(items, item)
 		}
@@ -87,7 +90,10 @@ func (r remark) isLocated() bool { return r.cause != nil }
 
 // key identifies the mistake behind a remark. A broken rule and the violation that follows from it have the same key.
 func (r remark) key() string {
-	return cmp.Or(opening.MistakeKey(&grader.Failure{Explanation: grader.Explanation{Cause: r.cause}}), r.mistake)
+	if !r.isLocated() {
+		return r.mistake
+	}
+	return cmp.Or(opening.CauseKey(r.cause), r.mistake)
 }
 
 // Find returns the findings of t. They include remarks only if t passed.
@@ -149,7 +155,7 @@ func (f *Findings) addRun(run *grader.RunResult) {
 
 // add adds r, which is about the run with the given seed, unless an earlier remark describes the mistake equally well.
 func (f *Findings) add(r remark, seed uint64) {
-	r.seed = seed
+	r.seed, r.detail = seed, joinSentences(r.detail, opening.Missing(r.cause))
 	same := func(earlier remark) bool {
 		return earlier.mistake == r.mistake && earlier.isLocated() == r.isLocated() && earlier.key() == r.key()
 	}
@@ -218,15 +224,31 @@ func describeHarmless(v grader.HarmlessViolation) remark {
 // text returns the whole remark as a paragraph, with places instead of quoted code.
 func (r remark) text() i18n.Text {
 	text := joinSentences(r.title, r.detail)
-	for i, l := range opening.CauseLines(r.cause) {
-		if i == 0 {
-			text = text.Add(i18n.Sprintf(" See %v.", "请看 %v。", l.Where()))
-		} else if r.cause.What.IsZero() {
-			// The lines come from a stack trace, and the faulty loop or call of Lock can be in any frame.
+	if !r.isLocated() || where(r.cause).IsZero() {
+		return text
+	}
+
+	text = text.Add(i18n.Sprintf(" See %v.", "请看 %v。", where(r.cause)))
+	if lines := opening.CauseLines(r.cause); lines != nil && r.cause.What.IsZero() {
+		// The lines come from a stack trace, and the faulty loop or call of Lock can be in any frame.
+		for _, l := range lines[1:] {
 			text = text.Add(i18n.Sprintf(" Also see %v (%v).", "另见 %v（%v）。", l.Where(), l.Note))
 		}
 	}
 	return text
+}
+
+// where names the place of c, or else the function of its omission or of its quoted code.
+func where(c *grader.Cause) i18n.Text {
+	switch {
+	case c.Place != nil:
+		return opening.PlaceLine(c.Place).Where()
+	case c.Omission != nil:
+		return opening.InFunction(c.Omission.File, c.Omission.Function)
+	case len(c.Lines) > 0:
+		return opening.InFunction(c.Lines[0].File, c.Lines[0].Function)
+	}
+	return i18n.Text{}
 }
 
 func joinSentences(a, b i18n.Text) i18n.Text {

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // MaxQuoted is the number of source lines that a short explanation may quote, including those in the history of a key.
@@ -26,10 +27,13 @@ type Line struct {
 	Function string `json:"function,omitempty"`
 	// Text begins with spaces if the line is nested more deeply than other quoted lines of its function.
 	Text string `json:"text,omitempty"`
-	// Note has the known values, or a label such as "takes the lock".
+	// Note has the known values, or a role such as "takes the lock". The note of a place begins with its label.
 	Note i18n.Text `json:"note,omitzero"`
-	// IsPlace is set for the line that [Place] names. The heading above its function should point to it.
+	// IsPlace is set for the line of a grader.Place, and no other line gets a mark. The heading above its function should
+	// point to it.
 	IsPlace bool `json:"isPlace,omitempty"`
+	// IsFocus is set for the line that [Focus] names. A view with little room keeps it, but doesn't mark it.
+	IsFocus bool `json:"isFocus,omitempty"`
 	// Panics is set if the program panics at this line. An editor may mark no other line as an error.
 	Panics bool `json:"panics,omitempty"`
 	// AlsoRan lists the code that ran but isn't quoted: lines of this function, such as "176" or "180-182", followed by
@@ -40,31 +44,26 @@ type Line struct {
 
 	indent, rank int    // as in a path
 	isDetail     bool   // as in a path
-	values       string // as in a path; they replace the label in Note
+	values       string // as in a path; they replace the role in Note
+	hasValues    bool   // whether they did
 }
 
 // Place returns the file and the line, such as raft/raft.go:42.
 func (l Line) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
 
 // Where returns the place with its function, such as "raft/raft.go:42, in Start".
-func (l Line) Where() i18n.Text {
-	if l.Function == "" {
-		return i18n.Verbatim(l.Place())
-	}
-	return i18n.Sprintf("%s, in %s", "%s，%s 中", l.Place(), l.Function)
-}
+func (l Line) Where() i18n.Text { return InFunction(l.Place(), l.Function) }
 
 // A Quote is a piece of code, usually a path that one goroutine executed. Its lines are grouped by function.
 type Quote struct {
 	Title i18n.Text `json:"title,omitzero"`
-	// Legend explains the marks in the code. It follows the title of a failure's first quote. In a history, it says
-	// that the code may be correct.
-	Legend i18n.Text `json:"legend,omitzero"`
-	Lines  []Line    `json:"lines"`
+	Lines []Line    `json:"lines"`
 	// Sends describes the message at the end of the path, if any.
 	Sends i18n.Text `json:"sends,omitzero"`
 	// Whole has the lines before the cut, for a verbose report.
 	Whole []Line `json:"-"`
+
+	time sim.Time // of the path
 }
 
 // CauseLines returns the few lines that c points to. c may be nil.
@@ -126,7 +125,7 @@ func Code(f *grader.Failure, all bool) []Quote {
 	}
 
 	room := MaxQuoted - len(history)
-	cause := causeQuotes(f, history, mainLines(sides...), all)
+	cause := causeQuotes(f.Cause, history, mainLines(sides...), all)
 	stall := chooseStallPaths(sides, further, Lines(cut(cause, MaxQuoted, keepBare)), room, all)
 
 	var quotes []Quote
@@ -138,16 +137,45 @@ func Code(f *grader.Failure, all bool) []Quote {
 	default:
 		quotes = slices.Concat(cut(cause, MaxQuoted, keepBare), cut(stall, math.MaxInt, keepBare))
 	}
-	for i, q := range quotes {
-		mark(q.Lines, f)
-		mark(q.Whole, f)
-		quotes[i].Lines, quotes[i].Whole = arrange(q.Lines), arrange(q.Whole)
+	return finish(quotes, causePlace(f.Cause), Focus(f, quotes))
+}
+
+// CauseCode is like Code, for a cause that belongs to no failure. c may be nil.
+func CauseCode(c *grader.Cause) []Quote {
+	if c == nil {
+		return nil
 	}
-	if len(quotes) > 0 {
-		quotes[0].Legend = Legend(f, Lines(quotes))
+
+	focus := ""
+	if c.Place != nil {
+		focus = c.Place.String()
+	} else if len(c.Lines) > 0 {
+		focus = c.Lines[0].Place()
+	}
+	return finish(cut(causeQuotes(c, nil, nil, false), MaxQuoted, dropBare), c.Place, focus)
+}
+
+// finish arranges the quotes for reading, marks the place, which may be nil, and sets Line.IsFocus.
+func finish(quotes []Quote, place *grader.Place, focus string) []Quote {
+	marked := quoteWith(quotes, place)
+	for i := range quotes {
+		q := &quotes[i]
+		q.Lines, q.Whole = arrange(q.Lines), arrange(q.Whole)
+		for _, lines := range [][]Line{q.Lines, q.Whole} {
+			if i == marked {
+				markIn(lines, place)
+			}
+			for k, l := range lines {
+				isOtherExecution := l.isAt(place) && !l.IsPlace
+				lines[k].IsFocus = l.Place() == focus && !isOtherExecution
+			}
+		}
 	}
 	return quotes
 }
+
+// causePlace returns the place of c, which may be nil.
+func causePlace(c *grader.Cause) *grader.Place { return cmp.Or(c, new(grader.Cause)).Place }
 
 // chooseStallPaths returns the paths that are worth quoting after the lines `shown`. Unless `all` is set, a further path
 // must fit into `room` together with everything before it.
@@ -162,62 +190,36 @@ func chooseStallPaths(sides, further []Quote, shown []Line, room int, all bool) 
 	return chosen
 }
 
-// Legend explains the marks on the lines. The place of a problem is a correct line in about half of all reports, so
-// its mark differs from that of a proven fault.
-func Legend(f *grader.Failure, lines []Line) i18n.Text {
-	var sentences []i18n.Text
-	if slices.ContainsFunc(lines, func(l Line) bool { return l.Panics }) {
-		sentences = append(sentences, i18n.New("✗ marks the line that panics.", "✗ 标出发生 panic 的行。"))
-	}
-	if slices.ContainsFunc(lines, func(l Line) bool { return l.IsPlace && !l.Panics }) {
-		sentences = append(sentences, i18n.New("▶ marks where to start reading.", "▶ 标出应当先读的行。"))
-	}
-	switch {
-	case f.Unfinished:
-	case sentences != nil:
-		sentences = append(sentences, i18n.New(
-			"The bug may be elsewhere, or a missing line.", "错误也可能在别处，或是少了某一行。"))
-	case f.Cause != nil:
-		return unmarkedLegend()
-	}
-	return i18n.Join(sentences, i18n.Text{En: " "})
-}
-
-func unmarkedLegend() i18n.Text {
-	return i18n.New("The bug may be outside this code, or a missing line.", "错误也可能在这段代码之外，或是少了某一行。")
-}
-
-// mark marks the line at f's place, and the line that panics.
-func mark(lines []Line, f *grader.Failure) {
-	place := Place(f)
-	// The clinic clears f.Code if the server stopped in code that the learner didn't write.
-	stoppedElsewhere := f.Kind == check.Fault && f.Code == "" && !f.Cause.IsProven()
-
-	for i := range lines {
-		l := &lines[i]
-		l.IsPlace = l.Place() == place && !stoppedElsewhere
-		l.Panics = f.Property == string(check.NoPanic) && l.Place() == f.Code
-	}
-}
-
-// causeQuotes returns the paths of f's cause, and its remaining lines. `history` and `stall` are the lines that
-// the history of a key and the paths of a stall show anyway.
-func causeQuotes(f *grader.Failure, history, stall []Line, all bool) []Quote {
-	c := f.Cause
+// causeQuotes returns the paths of c, and its remaining lines. `history` and `stall` are the lines that the history of
+// a key and the paths of a stall show anyway.
+func causeQuotes(c *grader.Cause, history, stall []Line, all bool) []Quote {
 	if c == nil || (c.Rule == "answer-source" && history != nil) { // only stored results have both
 		return nil
 	}
+
+	// A history marks only its own place, so it can't stand in for another place of the cause.
+	needsMark := c.Place != nil && !slices.ContainsFunc(history, func(l Line) bool { return l.IsPlace && l.isAt(c.Place) })
 	addsALine := slices.ContainsFunc(CauseLines(c), func(l Line) bool { return !l.isIn(history) })
-	if history != nil && !addsALine {
+	if history != nil && !addsALine && !needsMark {
 		return nil // the history already quotes the paths through these lines
 	}
 
-	quotes := pathsOf(grader.Activity{Paths: c.Paths}, c)
-	quotes = slices.DeleteFunc(quotes, func(q Quote) bool { return q.repeats(history, all) })
+	var quotes []Quote
+	paths := pathsOf(grader.Activity{Paths: c.Paths}, c)
+	for i, q := range paths {
+		if (needsMark && i == quoteWith(paths, c.Place)) || !q.repeats(history, all) {
+			quotes = append(quotes, q)
+		}
+	}
 
 	// Some lines are on no path, such as the declaration of a field.
-	shown := slices.Concat(history, stall, mainLines(quotes...))
-	rest := Quote{Lines: slices.DeleteFunc(CauseLines(c), func(l Line) bool { return l.isIn(shown) })}
+	quoted := slices.Concat(stall, mainLines(quotes...))
+	rest := Quote{Lines: slices.DeleteFunc(linesAndPlace(c), func(l Line) bool {
+		if needsMark && l.isAt(c.Place) {
+			return l.isIn(quoted)
+		}
+		return l.isIn(quoted) || l.isIn(history)
+	})}
 	if len(quotes) > 0 {
 		rest.Title = i18n.New("Also read:", "另请看：")
 	}
@@ -272,25 +274,26 @@ func hasPathOn(c *grader.Cause, node int) bool {
 	return false
 }
 
-// pathsOf converts a.Paths. A line without values gets the label that the cause has for it.
+// pathsOf converts a.Paths. A line without values gets the role that the cause has for it.
 func pathsOf(a grader.Activity, c *grader.Cause) (quotes []Quote) {
-	labels := map[string]i18n.Text{}
+	roles := map[string]i18n.Text{}
 	for _, l := range CauseLines(c) {
-		labels[l.Place()] = l.Note
+		roles[l.Place()] = l.Note
 	}
 	for _, p := range a.Paths {
-		q := Quote{Title: p.Title, Sends: p.Sends}
+		q := Quote{Title: p.Title, Sends: p.Sends, time: p.Time}
 		if p.MoreLines > 0 {
 			q.Title = q.Title.Add(i18n.Sprintf(" (%d more lines ran, but weren't recorded)", "（另有 %d 行执行过，但没有记录）",
 				p.MoreLines))
 		}
 		for _, l := range p.Lines {
 			q.Lines = append(q.Lines, Line{
-				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Note: labels[l.Place()],
+				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Note: roles[l.Place()],
 				values: l.Values, indent: l.Indent, rank: l.Rank, isDetail: l.IsDetail,
 			})
 		}
 		q.rankAround(CauseLines(c))
+		q.keep(causePlace(c))
 		quotes = append(quotes, q)
 	}
 	return quotes
@@ -326,86 +329,9 @@ func (q Quote) rankAround(cause []Line) {
 	}
 }
 
-// historyLines returns the code that the short form of f's key history quotes.
-func historyLines(f *grader.Failure) (lines []Line) {
-	for i, row := range cmp.Or(f.KeyHistory, new(grader.KeyHistory)).Rows {
-		if !row.Minor {
-			lines = append(lines, RowCode(f.KeyHistory, i).Lines...)
-		}
-	}
-	return lines
-}
-
-// The numbers of lines that a history quotes.
-const (
-	focusLines  = 8 // for the row that explains the failure
-	sourceLines = 4 // for an earlier row, which is the change behind a wrong answer
-)
-
-// RowCode returns the code that row i of a history quotes.
-func RowCode(h *grader.KeyHistory, i int) (code Quote) {
-	paths := rowPaths(h, i)
-	if paths == nil {
-		return Quote{}
-	}
-
-	isFocus, hasMark := true, false
-	for k, row := range h.Rows {
-		isFocus = isFocus && (k <= i || rowPaths(h, k) == nil)
-		hasMark = hasMark || !row.Mark.IsZero()
-	}
-	room := sourceLines
-	if isFocus {
-		room = focusLines
-	}
-	if isFocus && !hasMark {
-		code.Legend = unmarkedLegend()
-	}
-
-	for k, p := range cut(paths, room, keepBare) {
-		lines, whole := arrange(p.Lines), arrange(p.Whole)
-		lines[0].BeginsPath, whole[0].BeginsPath = k > 0, k > 0
-		code.Lines, code.Whole = append(code.Lines, lines...), append(code.Whole, whole...)
-	}
-	return code
-}
-
-// rowPaths returns the whole paths in row i of a history.
-func rowPaths(h *grader.KeyHistory, i int) (paths []Quote) {
-	number := 0
-	for _, l := range h.Rows[i].Lines {
-		if l.Text == "" {
-			continue
-		}
-		if paths == nil || l.Path != number {
-			paths, number = append(paths, Quote{}), l.Path
-		}
-		last := &paths[len(paths)-1]
-		last.Lines = append(last.Lines, Line{
-			File: l.File, Line: l.Line, Function: l.Function, Text: l.Text,
-			Note: l.Values, indent: l.Indent, rank: l.Rank, isDetail: l.IsDetail,
-		})
-	}
-	return paths
-}
-
 // mainLines returns the lines that a short explanation quotes if it has the room.
 func mainLines(quotes ...Quote) []Line {
 	return slices.DeleteFunc(Lines(quotes), func(l Line) bool { return l.isDetail })
-}
-
-// Focus returns the position around which the quotes of f were cut. That is its place if it has one. Any other result is
-// only good for ordering the code. It is "" if there is no code.
-func Focus(f *grader.Failure, quotes []Quote) string {
-	if leads := Leads(f); leads != nil {
-		return leads[0].Place()
-	}
-
-	lines := Lines(quotes)
-	if i := slices.IndexFunc(lines, func(l Line) bool { return l.rank == 1 }); i >= 0 && Place(f) == "" {
-		return lines[i].Place()
-	}
-	return Place(f)
 }
 
 // Lines returns the lines of all quotes.

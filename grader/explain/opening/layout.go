@@ -92,7 +92,7 @@ func describeValues(lines []Line) {
 		}
 
 		if facts != nil {
-			lines[i].Note = i18n.Verbatim(strings.Join(facts, ", "))
+			lines[i].Note, lines[i].hasValues = i18n.Verbatim(strings.Join(facts, ", ")), true
 		}
 	}
 }

@@ -14,21 +14,25 @@ import (
 // an exit. It ignores a rule's line within the function, because two runs can break a rule at different lines for one
 // reason. A cause without lines has only its rule. Rules with one title count as the same. The key is "" if nothing is
 // known about the cause.
-//
-// For advice, f is a Failure that has only a Cause.
 func MistakeKey(f *grader.Failure) string {
-	c, leads := f.Cause, Leads(f)
-	switch {
-	case c == nil && leads == nil:
-		return ""
-	case c == nil: // only the history of a key quotes code
-		return f.Property + " " + functionOf(leads[0])
-	case len(c.Lines) == 0:
-		return diagnosis.Requirement(c)
-	case isBareStop(f):
+	if isBareStop(f) {
 		return f.Code + " " + Caller(f) // different bugs can fail in the same helper
 	}
-	return diagnosis.Requirement(c) + " " + functionOf(leads[0])
+	if f.Cause != nil {
+		return CauseKey(f.Cause)
+	}
+	if leads := Leads(f); leads != nil { // only the history of a key quotes code
+		return f.Property + " " + functionOf(leads[0])
+	}
+	return ""
+}
+
+// CauseKey is like MistakeKey, for a cause that belongs to no failure.
+func CauseKey(c *grader.Cause) string {
+	if lines := CauseLines(c); lines != nil {
+		return diagnosis.Requirement(c) + " " + functionOf(lines[0])
+	}
+	return diagnosis.Requirement(c)
 }
 
 // functionOf identifies the function of l. If that is unknown, the line stands in.
@@ -42,7 +46,8 @@ func functionOf(l Line) string {
 // isBareStop reports whether f is a panic or an exit whose cause only shows where the program stopped.
 func isBareStop(f *grader.Failure) bool {
 	c := f.Cause
-	if c == nil || !c.What.IsZero() || Place(f) != f.Code {
+	lines := CauseLines(c)
+	if lines == nil || !c.What.IsZero() || lines[0].Place() != f.Code {
 		return false
 	}
 	return c.Kind == grader.CauseStop || f.Property == string(check.NoPanic)

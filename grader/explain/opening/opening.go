@@ -8,10 +8,7 @@
 package opening
 
 import (
-	"cmp"
-	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -19,7 +16,6 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/check/propertyname"
 	"github.com/raftlab/raftlab/internal/i18n"
-	"github.com/raftlab/raftlab/internal/lab/courseyear"
 )
 
 // An Opening is the beginning of a failure's explanation, in reading order. Only Message is always present.
@@ -30,8 +26,10 @@ type Opening struct {
 	Notes []i18n.Text `json:"notes,omitempty"`
 
 	Cause *grader.Cause `json:"cause,omitempty"`
-	// Proven is set if Cause is a mistake that led to the failure. Otherwise, Cause is only a place to start looking.
+	// Proven is set if Cause is a mistake that led to the failure. Otherwise, Cause is only an observation.
 	Proven bool `json:"proven,omitempty"`
+	// Missing describes the code that the student left out, unless Cause already does.
+	Missing i18n.Text `json:"missing,omitzero"`
 	// Conclusion is the contradiction in the history of a key. Without one, it sums up the timeline, unless Cause does.
 	Conclusion i18n.Text `json:"conclusion,omitzero"`
 	// Expected and Found are set if they add to the sentences above.
@@ -42,7 +40,7 @@ type Opening struct {
 
 	// Code is the code to quote below the sentences.
 	Code []Quote `json:"code,omitempty"`
-	// Line is the line that an editor should open.
+	// Line is the failure's place, which an editor may open. It is nil if there is none.
 	Line *Line `json:"line,omitempty"`
 	// Property names the failed check. It is empty if the grader itself failed.
 	Property i18n.Text `json:"property,omitzero"`
@@ -52,14 +50,8 @@ type Opening struct {
 func Of(f *grader.Failure) Opening {
 	o := Opening{
 		Message: f.Message, Notes: append(Withheld(f), Notes(f)...), Cause: f.Cause, Proven: f.Cause.IsProven(),
-		Conclusion: conclusion(f), Code: Code(f, false), Line: parsePlace(Place(f)), Property: property(f),
-		Observation: Observation(f),
-	}
-	if lines := Leads(f); lines != nil && o.Line != nil {
-		o.Line.Function = lines[0].Function
-	}
-	if o.Line != nil {
-		o.Line.Panics = f.Property == string(check.NoPanic) && Place(f) == f.Code
+		Conclusion: conclusion(f), Code: Code(f, false), Line: PlaceLine(PlaceOf(f)), Property: property(f),
+		Missing: Missing(f.Cause), Observation: Observation(f),
 	}
 	if ShowsDifference(f) {
 		o.Expected, o.Found = f.Expected, f.Found
@@ -157,63 +149,6 @@ func property(f *grader.Failure) i18n.Text {
 			"：客户端得到的结果必须像是只有一台服务器在回复"))
 	}
 	return name
-}
-
-// Place returns the most relevant position in the student's code, such as "raft/raft.go:42", or "" if none is known.
-// It is always the statement that a sentence is about. Other code may be quoted, but gets no mark.
-func Place(f *grader.Failure) string {
-	lines := Leads(f)
-	isFromHistory := CauseLines(f.Cause) == nil && !ShowsStall(f)
-	switch {
-	case lines == nil:
-		return StoppedAt(f)
-	case isFromHistory && (conclusion(f).IsZero() || lines[0].rank > 1):
-		return ""
-	case !isFromHistory && hasOnlyLines(f):
-		return ""
-	}
-	return lines[0].Place()
-}
-
-// StoppedAt returns the position at which the program was stopped, or "" if that says nothing about the failure. Busy
-// clerks make Raft do most of a service's work, so the budget for work usually runs out in a correct Raft.
-func StoppedAt(f *grader.Failure) string {
-	isInRaft := courseyear.IsFolderOf(path.Base(path.Dir(f.Code)), "raft")
-	if f.Servers > 0 && f.Property == string(check.Work) && isInRaft {
-		return ""
-	}
-	return f.Code
-}
-
-// hasOnlyLines reports whether the cause of a service's failure has no sentence, and only shows the code that waited or
-// answered.
-func hasOnlyLines(f *grader.Failure) bool {
-	c := f.Cause
-	return f.Servers > 0 && c != nil && c.What.IsZero() && (c.Is(grader.CauseStall) || c.Kind == grader.CauseAnswer)
-}
-
-// Leads returns the lines of f's cause, or else those of a flood's path or of the history of its key. The paths of a
-// stall replace that history, which may be about another server.
-func Leads(f *grader.Failure) []Line {
-	lines := CauseLines(f.Cause)
-	switch {
-	case lines != nil:
-	case !ShowsStall(f):
-		lines = historyLines(f)
-	case isFlood(f):
-		lines = mainLines(pathsOf(f.Activity[0], nil)...)
-	}
-	slices.SortStableFunc(lines, func(a, b Line) int { return cmp.Compare(a.rank, b.rank) })
-	return lines
-}
-
-func parsePlace(place string) *Line {
-	colon := strings.LastIndexByte(place, ':')
-	n, err := strconv.Atoi(place[colon+1:])
-	if colon < 1 || err != nil || n < 1 {
-		return nil
-	}
-	return &Line{File: place[:colon], Line: n}
 }
 
 // IsExplained reports whether the cause of f says what went wrong, and has code to show.

@@ -40,7 +40,8 @@ type Problem struct {
 	IsNoteRepeated bool `json:"isNoteRepeated,omitempty"`
 	// Effect is a phrase such as "same step in 5 more tests". It is empty for a failure that is alone in its row.
 	Effect i18n.Text `json:"effect,omitzero"`
-	// Line is where to start reading, or nil. Where describes it, as in "raft/raft.go:42, in Start".
+	// Line is the problem's place, or nil. Where describes it, as in "raft/raft.go:42, in Start". For missing code,
+	// Where has only the file and the function.
 	Line  *opening.Line `json:"line,omitempty"`
 	Where i18n.Text     `json:"where,omitzero"`
 	// Tests names the tests of the row, as "part/test". The first one is the test that the row is named after.
@@ -79,12 +80,12 @@ func Problems(res *grader.Result) []Problem {
 
 	items := advice.Items(res)
 	slices.SortStableFunc(items, func(a, b advice.Item) int {
-		return cmp.Or(trueFirst(a.BreaksRule, b.BreaksRule), trueFirst(a.Line != nil, b.Line != nil))
+		return cmp.Or(trueFirst(a.BreaksRule, b.BreaksRule), trueFirst(a.Code != nil, b.Code != nil))
 	})
 	for _, item := range items {
 		p := Problem{Kind: Advice, Title: item.Title, Tests: []string{item.Test}, Advice: &item}
 		p.Effect = costsNothing(seenIn(item.Test))
-		p.setLine(item.Line)
+		p.Line, p.Where = item.Line, item.Where
 		problems = append(problems, p)
 	}
 	return problems
@@ -92,10 +93,13 @@ func Problems(res *grader.Result) []Problem {
 
 // FailureProblem returns the row of some failed tests, such as one of the [Groups]. It is named after the first.
 func FailureProblem(tests ...*grader.TestResult) Problem {
-	f, o := tests[0].Failure, opening.Of(tests[0].Failure)
+	f := tests[0].Failure
 	p := Problem{Kind: Failure, Name: shortName(tests[0]), Title: f.Message, Effect: describeOthers(tests), Example: tests[0]}
-	p.setLine(o.Line)
-	if caller := opening.Caller(f); caller != "" {
+	p.setLine(opening.PlaceLine(opening.PlaceOf(f)))
+	if f.Cause != nil && f.Cause.Omission != nil {
+		p.Where = opening.InFunction(f.Cause.Omission.File, f.Cause.Omission.Function)
+	}
+	if caller := opening.Caller(f); caller != "" && p.Line != nil {
 		p.Where = i18n.Sprintf("%v, called from %s", "%v，调用自 %s", p.Where, caller)
 	}
 
@@ -112,6 +116,9 @@ func FailureProblem(tests ...*grader.TestResult) Problem {
 		parts := strings.Join(slices.Compact(unwrittenParts), ", ")
 		p.Kind = Unwritten
 		p.Note = i18n.Sprintf("Tests of %s need code that is missing", "%s 的测试需要的代码还没有写", parts)
+		if lines := opening.CauseLines(f.Cause); lines != nil {
+			p.Line, p.Where = nil, opening.InFunction(lines[0].File, lines[0].Function)
+		}
 	case opening.Title(f) != f.Message:
 		p.Note = opening.Title(f)
 	case HasSentence(f) && HasLines(f):

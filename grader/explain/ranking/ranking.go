@@ -146,7 +146,7 @@ func locatesItself(f *grader.Failure) bool {
 // pointsToCode reports whether the explanation of f tells the student where to look. The line at which a service ran out
 // of work doesn't count, because it is usually in a correct Raft.
 func pointsToCode(f *grader.Failure) bool {
-	hasCode := opening.Place(f) != "" || opening.Leads(f) != nil
+	hasCode := opening.StoppedAt(f) != "" || opening.Leads(f) != nil
 	return !isServiceOverworked(f) && (hasCode || f.KeyHistory != nil || diagnosis.IsSilentRaft(f.Cause))
 }
 

@@ -229,7 +229,7 @@ func (s *Sheet) failures() (problems []failureGroup) {
 			title = listed.Note
 		}
 		p := failureGroup{summary: truncate(safeLine(title.In(s.Lang)), maxSummary)}
-		if listed.Line != nil {
+		if !listed.Where.IsZero() {
 			p.summary += i18n.Sprintf(" (%v)", "（%v）", listed.Where).In(s.Lang)
 		}
 		for _, id := range listed.Tests {
@@ -353,6 +353,9 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	x.File, x.Line = parsePosition(report.Place(f))
 	if c := f.Cause; c != nil && !c.What.IsZero() {
 		x.WrongStep = i18n.Sprintf("%v: %v", "%v：%v", c.Title, c.What).In(o.Lang)
+		if missing := opening.Missing(c); !missing.IsZero() {
+			x.WrongStep += i18n.Sprintf(" %v", "%v", missing).In(o.Lang)
+		}
 	}
 	return x
 }

@@ -128,10 +128,22 @@ export interface KeyHistoryRow {
   minor?: boolean;
 }
 
+export interface Place {
+  file: string;
+  line: number;
+  function?: string;
+  verb: string;
+  object?: string;
+  label: Text;
+  server: number;
+  time: number;
+}
+
 export interface KeyHistory {
   title: Text;
   rows: KeyHistoryRow[];
   heading?: Text;
+  place?: Place;
   notes?: Text[];
 }
 
@@ -155,6 +167,13 @@ export interface Print {
   text: string;
 }
 
+export interface Omission {
+  file: string;
+  function: string;
+  variable: string;
+  what: Text;
+}
+
 export interface CauseLine {
   file: string;
   line: number;
@@ -173,6 +192,8 @@ export interface Cause {
   time: number;
   server: number;
   what?: Text;
+  place?: Place;
+  omission?: Omission;
   lines?: CauseLine[];
   paths?: CodePath[];
   stack?: string;
@@ -229,6 +250,7 @@ export interface OpeningLine {
   text?: string;
   note?: Text;
   isPlace?: boolean;
+  isFocus?: boolean;
   panics?: boolean;
   alsoRan?: string[];
   beginsPath?: boolean;
@@ -236,7 +258,6 @@ export interface OpeningLine {
 
 export interface Quote {
   title?: Text;
-  legend?: Text;
   lines: OpeningLine[];
   sends?: Text;
 }
@@ -246,6 +267,7 @@ export interface Opening {
   notes?: Text[];
   cause?: Cause;
   proven?: boolean;
+  missing?: Text;
   conclusion?: Text;
   expected?: Text;
   found?: Text;

@@ -70,14 +70,15 @@ func (s *examWatch) writeOwnFunction(b *strings.Builder, r *exerciseReport, line
 }
 
 // fitQuote formats the lines of one function. While that takes more than `rows` rows, it drops the line that is furthest
-// from the mistake.
+// from the focus.
 func fitQuote(lines []opening.Line, rows int, o report.Options) string {
-	main := lines[max(0, slices.IndexFunc(lines, func(l opening.Line) bool { return l.IsPlace }))]
+	main := lines[max(0, slices.IndexFunc(lines, func(l opening.Line) bool { return l.IsFocus }))]
 	for {
 		var b strings.Builder
 		out := report.New(&b, o)
 		b.WriteString("\n")
-		out.Text("", main.Where().In(o.Lang))
+		heading := lines[max(0, slices.IndexFunc(lines, func(l opening.Line) bool { return l.IsPlace }))]
+		out.Text("", heading.Where().In(o.Lang))
 		for _, l := range lines {
 			mark := " "
 			if l.IsPlace {

@@ -41,6 +41,9 @@ func Summarize(t *grader.TestResult, functions []string) Brief {
 	if c := f.Cause; c != nil && !c.What.IsZero() && (c.IsProven() || c.Is(grader.CauseStall)) {
 		b.Sentence = c.What // the quoted lines belong to this sentence
 	}
+	if missing := b.Details.Opening.Missing; !missing.IsZero() && f.Cause.What == b.Sentence {
+		b.Sentence = i18n.Sprintf("%v %v", "%v%v", b.Sentence, missing)
+	}
 	b.Lines = linesIn(b.Details.Opening.Code, functions)
 	return b
 }
@@ -59,7 +62,7 @@ func ruleOf(t *grader.TestResult) i18n.Text {
 	return i18n.Sprintf("The server fails the test %s/%s: %v", "服务器没有通过测试 %s/%s：%v", t.Part, t.Name, t.Title)
 }
 
-// linesIn returns the quoted lines of one of the functions. It prefers the function with the mistake's line, and keeps
+// linesIn returns the quoted lines of one of the functions. It prefers the function with the focus, and keeps
 // the lines that lead up to that line.
 func linesIn(quotes []opening.Quote, functions []string) []opening.Line {
 	own := slices.DeleteFunc(opening.Lines(quotes), func(l opening.Line) bool {
@@ -70,7 +73,7 @@ func linesIn(quotes []opening.Quote, functions []string) []opening.Line {
 		return nil
 	}
 
-	main := own[max(0, slices.IndexFunc(own, func(l opening.Line) bool { return l.IsPlace }))]
+	main := own[max(0, slices.IndexFunc(own, func(l opening.Line) bool { return l.IsFocus }))]
 	var lines []opening.Line
 	for _, l := range slices.Concat([]opening.Line{main}, own) {
 		isListed := slices.ContainsFunc(lines, func(other opening.Line) bool { return other.Line == l.Line })
@@ -112,6 +115,12 @@ func quotingOnly(whole *grader.Failure, isShown func(file string) bool) *grader.
 
 	cause := *f.Cause
 	cause.Others = nil
+	if cause.Place != nil && !isShown(cause.Place.File) {
+		cause.Place = nil
+	}
+	if cause.Omission != nil && !isShown(cause.Omission.File) {
+		cause.Omission = nil
+	}
 	cause.Lines = only(cause.Lines, func(l grader.CauseLine) bool { return isShown(l.File) })
 	cause.Paths = shownPaths(cause.Paths, isShown)
 	f.Cause = &cause
