@@ -106,10 +106,8 @@ func (r *Report) commandFor(p ranking.Problem) string {
 		return "" // a result stores commands only for failing runs
 	}
 
-	// Options.Replay reads the run from a Failure.
-	t := &grader.TestResult{Failure: &grader.Failure{Violation: grader.Violation{Seed: p.Advice.Seed}}}
-	t.Part, t.Name, _ = strings.Cut(p.Advice.Test, "/")
-	return r.replayCommand(t)
+	part, name, _ := strings.Cut(p.Advice.Test, "/")
+	return r.opts.Replay(&grader.TestResult{Part: part, Name: name}, p.Advice.Seed)
 }
 
 // failuresOf returns the failure of each failing test in res.
@@ -220,9 +218,12 @@ func (r *Report) writeWarning(p ranking.Problem) {
 
 // describeWarning returns the title of a data race or a piece of advice, with its place and its test.
 func (r *Report) describeWarning(p ranking.Problem) string {
-	remark := p.Effect
+	remark, where := p.Effect, p.Where
 	if p.Line != nil {
-		remark = i18n.Sprintf("%s; %v", "%s；%v", p.Line.Place(), p.Effect)
+		where = i18n.Verbatim(p.Line.Place())
+	}
+	if !where.IsZero() {
+		remark = i18n.Sprintf("%v; %v", "%v；%v", where, p.Effect)
 	}
 	return r.withRemark(r.formatInLine(p.Title), remark)
 }
