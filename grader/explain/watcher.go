@@ -191,7 +191,7 @@ func (w *watcher) findEvidentCauses(found *diagnosis.Findings, f *grader.Failure
 		// The server panicked but has not exited, so the time of the panic is unknown, and a cause needs a time. The line
 		// of the panic is still in f.Code.
 	case f.Kind == check.Fault:
-		found.InStack = diagnosis.Stopped(code(), f.Stack, f.Server, f.Time)
+		found.InStack = diagnosis.Stopped(code(), broken, f.Stack, f.Server, f.Time)
 	case f.Kind != check.Budget:
 		for _, warning := range w.Warnings(f.Time) {
 			found.Unexported = cmp.Or(found.Unexported, diagnosis.Unexported(code(), warning.Text, warning.Server, warning.Time))
@@ -209,11 +209,7 @@ func (w *watcher) causeOfHarmless(v *check.Violation) *diagnosis.Cause {
 		return diagnosis.SendsWithLock(code, p.StudentStack(host.Dump([]byte(v.Stack))), v.Server, v.Time)
 	}
 
-	c := diagnosis.Stopped(code, p.StudentStack(v.Stack), v.Server, v.Time)
-	if c != nil {
-		c.Lines[0].Role = i18n.Text{} // the run goes on, so nothing "stops here"
-	}
-	return c
+	return diagnosis.Stopped(code, v.Property, p.StudentStack(v.Stack), v.Server, v.Time)
 }
 
 // findWaits returns an Activity for each node that is stuck in a stall or a deadlock. For a server, it lists the lines at

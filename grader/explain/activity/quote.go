@@ -21,8 +21,7 @@ type Spot struct {
 	At      int       // the position in the execution trace
 	Part    token.Pos // selects a line of a long statement, such as one field of a literal
 	IsFinal bool      // the statement never finished, because it panicked or blocked
-	// IsExtra adds only the statement's line to the path of an earlier spot, without changing the ranks of the others.
-	// If no such path has the statement, it gets a path as usual.
+	// IsExtra adds only the statement's line to the quote of the earlier spots, so that it pushes out no other code.
 	IsExtra bool
 }
 
@@ -54,14 +53,14 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []grader.Path) {
 	r := newReader(t, q)
 	for _, spot := range spots {
 		i := slices.IndexFunc(excerpts, func(e *excerpt) bool { return slices.Contains(e.seg.positions, spot.At) })
-		switch {
-		case i < 0:
-			e := r.forNode(int(t.Marks[spot.At].Server)).newExcerpt(spot, final)
-			e.focusOn(spot)
-			excerpts = append(excerpts, e)
-		case spot.IsExtra:
+		isExtra := spot.IsExtra && excerpts != nil
+		if i < 0 {
+			i = len(excerpts)
+			excerpts = append(excerpts, r.forNode(int(t.Marks[spot.At].Server)).newExcerpt(spot, final))
+		}
+		if isExtra {
 			excerpts[i].pin(spot)
-		default:
+		} else {
 			excerpts[i].focusOn(spot)
 		}
 	}

@@ -107,6 +107,10 @@ func (r *reader) earliestRead(seg *segment, at int) int {
 
 // annotate returns all that is known about a quoted row: the outcome of its condition, and its values.
 func (r *reader) annotate(seg *segment, row row) string {
+	if note := r.formatCutAndAppend(seg, row); note != "" {
+		return note
+	}
+
 	// A statement such as "rf.log = append(...)" has several basic blocks, and only a later one changes the field.
 	reads := row.reads
 	for _, at := range seg.positions {
@@ -117,6 +121,51 @@ func (r *reader) annotate(seg *segment, row row) string {
 	}
 
 	return shorten(strings.Trim(r.outcome(seg, row.statement)+", "+r.formatValues(seg, reads), ", "))
+}
+
+// formatCutAndAppend returns the note for either statement in "rf.log = rf.log[:n]; rf.log = append(rf.log, ...)", and
+// "" for any other row. The compiler may delay or drop the first store, so the basic blocks don't tell the two apart. If
+// the trace has only one change, the note covers both lines: "len(rf.log): 7→…", and then "len(rf.log): …→5".
+func (r *reader) formatCutAndAppend(seg *segment, row row) string {
+	for _, v := range r.Variables {
+		name := "." + v.List().Field()
+		i := slices.IndexFunc(seg.positions, func(at int) bool {
+			cut := r.Statement(at)
+			_, isCut := cut.Assigns(name).(*ast.SliceExpr)
+			isPair := isCut && cut.Next() != nil && cut.Next().OnlyAppends(name)
+			return isPair && (row.statement == cut || row.statement == cut.Next())
+		})
+		if i < 0 || !strings.Contains(string(v), "[].") {
+			continue
+		}
+
+		from := seg.positions[i]
+		cut := r.Statement(from)
+		to := from
+		for _, at := range seg.positions[i:] {
+			if r.Statement(at) == cut.Next() {
+				to = r.BlockEnd(at)
+			}
+		}
+		versions := r.Versions(r.Node, v, to)[max(0, len(r.Versions(r.Node, v, from))-1):]
+
+		var lengths []string
+		for _, version := range versions {
+			lengths = append(lengths, strconv.Itoa(len(version.Value)))
+		}
+		lengths = slices.Compact(lengths)
+		if len(lengths) < 2 || len(lengths) > 3 {
+			return ""
+		}
+		if len(lengths) == 2 {
+			lengths = slices.Insert(lengths, 1, "…")
+		}
+		if row.statement != cut {
+			lengths = lengths[1:]
+		}
+		return fmt.Sprintf("len(%s): %s→%s", types.ExprString(cut.Target(name)), lengths[0], lengths[1])
+	}
+	return ""
 }
 
 // formatRequestField returns a text such as "args.Term=2" if e is a field of a handler's request and still has its
@@ -191,6 +240,9 @@ func (r *reader) formatServerField(e *ast.SelectorExpr, from, at int) string {
 		// traced as empty.
 		if len(before.Value) == 0 {
 			return ""
+		}
+		if len(after.Value) < len(before.Value) && s.OnlyAppends(exectrace.Name(e)) {
+			return "" // the compiler has delayed the store of an earlier statement
 		}
 		name = "len(" + name + ")"
 		old = strconv.Itoa(len(before.Value))

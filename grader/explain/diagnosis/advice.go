@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/grader/explain/roles"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
@@ -18,33 +19,36 @@ import (
 // execution trace yields no lines.
 func Locate(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, step observer.WrongStep) *Cause {
 	r := newReplay(t, known, messages, replayRules)
-	lines := r.blameStep(step)
-	if lines == nil {
+	f := r.findStep(step)
+	if f == nil {
 		return nil
 	}
 
 	c := newCause(ruleNamed(string(step.Rule)), grader.CauseHarmless, step.Time, step.Server)
 	c.Rule, c.What = string(step.Rule), step.What
-	c.hasNoPlace = r.lacksVariables(ruleNamed(c.Rule))
-	c.addLines(lines())
+	c.addLines(f.lines())
 	if c.Lines == nil {
 		return nil
 	}
+	c.pointAt(f)
 	return c
 }
 
-// blameStep replays the whole execution trace. It returns a function that finds the source lines behind the forbidden
-// action `step`, or nil.
-func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
+// findStep replays the whole execution trace. It returns a finding with the lines and the place of the forbidden action
+// `step`, or nil.
+func (r *replay) findStep(step observer.WrongStep) (found *finding) {
 	r.observer.OnWrongStep = func(seen observer.WrongStep, e observer.Evidence) {
 		n := len(r.findings)
 		r.handleWrongStep(seen, e)
-		if seen != step || lines != nil {
+		if seen != step || found != nil {
 			return
 		}
-		lines = r.blameFor(step, r.findings[:n], r.findings[n:])
-		if at := r.now; lines == nil {
-			lines = func() []Line { return r.showObserved(step, e, at) }
+		found = r.findingFor(step, r.findings[:n], r.findings[n:])
+		if at := r.now; found == nil {
+			found = &finding{
+				lines: func() []Line { return r.showObserved(step, e, at) },
+				place: func() *place.Place { return r.placeObserved(step, e, at) },
+			}
 		}
 	}
 	r.play()
@@ -53,16 +57,16 @@ func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
 	// only later in the run, but this trace ends at the vote. So the replay found nothing, and the vote must be looked
 	// up directly.
 	if step.Rule == observer.TimerKept {
-		return r.blameGrant(step.Server, step.Time)
+		return r.findGrant(step.Server, step.Time)
 	}
-	return lines
+	return found
 }
 
-// blameFor returns a function that finds the source lines behind the forbidden action `step`, or nil. `added` holds
-// the findings that the diagnosis rules reported for this action, and `earlier` holds all previous findings.
-func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) lineFinder {
+// findingFor returns the finding about the forbidden action `step`, or nil. `added` holds the findings that the
+// diagnosis rules reported for this action, and `earlier` holds all previous findings.
+func (r *replay) findingFor(step observer.WrongStep, earlier, added []*finding) *finding {
 	if len(added) > 0 {
-		return added[0].lines
+		return added[0]
 	}
 
 	// No diagnosis rule reported the action. That happens if a rule already detected the same mistake, more precisely,
@@ -70,19 +74,19 @@ func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) li
 	for _, f := range slices.Backward(earlier) {
 		commitsEarly := step.Rule == observer.AppliedEarly && (f.rule == leaderCommit || f.rule == followerCommit)
 		if f.server == step.Server && r.age(f.at) <= longestPause && (commitsEarly || f.rule.name == string(step.Rule)) {
-			return f.lines
+			return f
 		}
 	}
 	return nil
 }
 
-// blameGrant returns a function that finds the source lines at which a server granted a vote at the given time. It
-// returns nil if there is no such vote, or if the vote's handler did reset a timer.
-func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
+// findGrant returns a finding about the vote that a server granted at the given time. It returns nil if there is no such
+// vote, or if the vote's handler did reset a timer.
+func (r *replay) findGrant(server int, time sim.Time) *finding {
 	for at := r.Since(time); at < len(r.Marks) && r.Time(at) == time; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSend && rec.Node == server {
 			if c := r.newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() && r.findTimerReset(server, c.Arrived, at) < 0 {
-				return func() []Line { return r.showAction(r.findAnswer(c)) }
+				return &finding{lines: func() []Line { return r.showAction(r.findAnswer(c)) }, place: r.markAcceptance(c)}
 			}
 		}
 	}

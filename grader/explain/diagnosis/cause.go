@@ -32,8 +32,6 @@ type Cause struct {
 	spots []activity.Spot
 	// place is the proof of Cause.Place, until AddPaths has quoted it. Only setPlace writes the two.
 	place *place.Place
-	// hasNoPlace is set if Lines only tell AddPaths which code to quote (see lacksVariables).
-	hasNoPlace bool
 }
 
 // Stored returns the part of c that results store, or nil if c is nil.
@@ -121,13 +119,6 @@ func AddPaths(c *Cause, t *exectrace.Trace, q activity.Query) {
 	q.AboutLocks = slices.Contains(lockRules, ruleNamed(c.Rule))
 	c.Paths = activity.Quote(t, q, c.spots...)
 	c.spots, c.place = nil, nil // they would mean something else in another trace
-	if c.hasNoPlace && c.Place == nil {
-		// A report without a place ends with the first path.
-		if i := slices.IndexFunc(c.Paths, func(p grader.Path) bool { return p.Shows(c.Lines[0].Place()) }); i > 0 {
-			c.Paths[0], c.Paths[i] = c.Paths[i], c.Paths[0]
-		}
-		c.Lines, c.Others = nil, nil
-	}
 }
 
 // addPrints adds the last lines that the cause's server printed up to the time of the cause.
@@ -166,6 +157,8 @@ func Find(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, sympt
 	switch {
 	case f == nil:
 		return nil
+	case f.rule.isStall() && !sure:
+		return nil // a correct server may stall too, so this is no finding by itself
 	case f.rule.isStall():
 		kind = grader.CauseStall
 	case sure:
@@ -233,7 +226,6 @@ func (r *replay) causeOf(f *finding, kind grader.CauseKind, lines []Line) *Cause
 	c.What = f.message
 	c.hint = f.hint
 	c.link = f.link
-	c.hasNoPlace = r.lacksVariables(f.rule)
 	c.Lost = nameOf(f.lost)
 	c.addLines(lines)
 	c.pointAt(f)
@@ -249,30 +241,6 @@ func (c *Cause) pointAt(f *finding) {
 	if c.Omission == nil && f.place != nil {
 		c.setPlace(f.place())
 	}
-}
-
-// lacksVariables reports whether no variable even has the name of one that the search for a rule's lines follows. The
-// search then ends where the mistake shows, such as the send on applyCh. That code ran, so a report quotes it, but
-// names no line as the place.
-func (r *replay) lacksVariables(rule *rule) bool {
-	n := r.Named
-	needed := []variable{n.Term, n.Vote, n.Role}
-	if rule.topics&(terms|votes|leaderless|unstable) == 0 {
-		needed = []variable{n.Term, n.Log, n.Commit}
-		if rule.topics&wasteful == 0 {
-			needed = append(needed, n.Match)
-		}
-	}
-	if rule.topics&(stuck|wasteful) != 0 {
-		needed = append(needed, n.Next)
-	}
-	if rule.topics&applying != 0 {
-		needed = append(needed, n.Applied)
-	}
-	if rule.name == string(observer.AppliedEarly) { // only the role tells a leader's commit from a follower's
-		needed = append(needed, n.Role)
-	}
-	return slices.Contains(needed, "")
 }
 
 // Explains reports whether Find has rules for a violated property. Pass true for `service` if Raft runs under a

@@ -8,10 +8,13 @@
 // A wrong explanation misleads students, so in doubt the package gives none. A message states only confirmed facts:
 // package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables.
 //
-// We can prove that a rule was broken, but not which line is wrong. So a rule supplies only a position in the run, or
-// two if its story has two steps, and [AddPaths] quotes the code that ran around them. In programs that we haven't seen,
-// that path includes the mistake about twice as often as selected lines do, and as often as a backward slice does.
-// A stall or a panic with only one position gets a second one from findNewestCode.
+// We can prove that a rule was broken, but not which line is wrong. So a cause keeps the quote apart from the place:
+//
+//   - The quote is the code that ran around one position of the run, or two if the story has two steps ([AddPaths]).
+//     The searches for these positions (lines*.go) may settle for a statement nearby, because a quote claims nothing.
+//   - The place is the statement that the sentence is about, with a verb such as "assigns rf.log" (places*.go). Only
+//     package place can make one, and only if the trace proves the verb. Many causes have none. If a step is missing,
+//     the place is the condition that skipped it. If a wrong value was stored first and used later, it is the store.
 //
 // # Unwritten code
 //
@@ -46,7 +49,7 @@
 //     that package observer sees (observed.go).
 //  2. choose.go drops the findings from which the cluster recovered, and picks the remaining finding that best
 //     explains the violated property.
-//  3. The files lines*.go search the trace for the positions of that finding.
+//  3. The files lines*.go search the trace for the positions of that finding, and places*.go for its place.
 //
 // Panics and deadlocks are explained mainly from stack traces (rules_faults.go).
 //
@@ -60,19 +63,13 @@
 //
 // Other failures need an execution trace of the service and its clients, without Raft. It holds each server's whole
 // state, from which package keyhistory builds the history of the failing key. That history is the main explanation.
-// [FindInService] adds the first of the following causes that it finds:
+// [FindInService] adds a cause if one of the rules in serviceRules finds one. choose.go gives the reasons for their order.
+// Some check a law: one index always delivers the same command, the goroutine that reads applyCh neither ends nor blocks
+// for good, a handler reports success only after its command was delivered, and only its holder frees a lock before the
+// lease is over. Others repeat a mistake in the history, or examine the operations in the failure. The last ones have
+// no sentence, and only quote the code that answered or that waits.
 //
-//  1. A law is broken in a way that can cause the failure. One index always delivers the same command. The goroutine
-//     that reads applyCh neither ends nor blocks for good. A handler that calls Start reports success only after its
-//     command was delivered. Only its holder frees a lock, and only one Put succeeds for each version of its key.
-//  2. Raft is stuck: every server that a waiting client reaches calls Start, and receives nothing from Raft for 3
-//     seconds. The reference Raft never counts as stuck.
-//  3. The service does something else that is forbidden: a clerk returns without a reply, or the history has a wrong
-//     step. A lost or repeated write only counts as damage, because the mistake may be elsewhere.
-//  4. A wrong result has a suspicious source: two operations carry the same IDs, or a handler replies without calling
-//     Start. A correct service may do that too, so only the operations in the failure are examined.
-//  5. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits
-//     or a handler loops.
+// The failing operation is never guessed. The check records the one that it judged, or that timed out.
 //
 // In a stall, [FindStuckHandler] then tells why a handler still waits. If a program's first failure needs a trace of
 // Raft, as a deadlock does, the grader records no trace of the service.
@@ -85,7 +82,7 @@
 //     type rule determine when its condition is checked, and its topics (choose.go) determine which failures it can
 //     explain. cluster.go describes the known state of each server, and hints.go contains the hints. The condition may
 //     use only confirmed facts. An unidentified variable reads as 0, so check r.Vote != "" before you compare s.vote
-//     with a server ID.
+//     with a server ID. If the message is about one statement, pass a placeFinder to the finding's method marking.
 //  2. Add the rule to a list in rule.go: to `wrongSteps` if Raft or the lab forbids the behavior, or to `stalls` if a
 //     correct server may show it for a while. If several stalls fit the same topic, the earliest in the list wins.
 //  3. Add a case to ruleCases in rules_test.go, with and without the mistake. script_test.go defines the actions that

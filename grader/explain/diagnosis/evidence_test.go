@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/roles"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -16,7 +17,7 @@ func TestOnlyOperandsOfTheIndexExplainABadIndex(t *testing.T) {
 		func send(i int) { rf.sent = rf.log[i-rf.base:] }
 		func lead() { use(rf.me, rf.send(rf.next)) }`)}})
 	r := newReplay(exectrace.NewRecorder(code, 1, sim.Never, 1).Trace(), new(roles.Roles), nil, nil)
-	names := r.indexNames(Stopped(code, "send()\n\ta.go:2\nlead()\n\ta.go:3", 0, 0).Lines)
+	names := r.indexNames(Stopped(code, check.NoPanic, "send()\n\ta.go:2\nlead()\n\ta.go:3", 0, 0).Lines)
 
 	for name, want := range map[string]bool{".base": true, ".next": true, ".me": false, ".sent": false} {
 		if slices.Contains(names, name) != want {

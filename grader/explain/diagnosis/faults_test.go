@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/check"
 )
 
 // The cause lists the panicking line and its caller. It omits the frame outside the student's code (kit.go), and the
@@ -15,7 +16,7 @@ func TestStoppedNamesTheCallers(t *testing.T) {
 		Data: []byte("package a\nfunc f() { panic(1) }\nfunc g() { f() }\nfunc h() { go g() }")}})
 
 	var got []string
-	for _, l := range Stopped(code,
+	for _, l := range Stopped(code, check.NoPanic,
 		"panic: 1\n\nx()\n\tkit.go:9\nf()\n\ta.go:2\ng()\n\ta.go:3\ncreated by h\n\ta.go:4", 0, 0).Lines {
 		got = append(got, l.Function+" "+l.Place())
 	}

@@ -78,6 +78,10 @@ var (
 		"The log and its snapshot belong together. Change both at once, pass both to every Save, and read both "+
 			"back in Make (§7).",
 		"日志和快照是一个整体：同时修改，每次 Save 都一起传入，并在 Make 里一起读回（§7）。")
+	hintSnapshotTerm = i18n.New(
+		"Whenever a snapshot replaces entries, keep the index and the term of the last one. Votes and AppendEntries "+
+			"still need both (§7).",
+		"每当快照取代日志条目时，都要保留其中最后一个条目的索引和任期。投票和 AppendEntries 仍然需要它们（§7）。")
 	hintSnapshotBytes = i18n.New(
 		"After a restart, the service reads the saved snapshot itself. Save exactly the bytes that were passed to "+
 			"Snapshot. Raft's own data, such as the snapshot's index and term, belongs in the Raft state.",

@@ -8,8 +8,9 @@ package diagnosis
 // showX return source lines for the report. Most methods accept -1 and then return nothing, so calls can be chained
 // without checks. Methods named blameX return a lineFinder, which searches only if its finding is chosen.
 //
-// A search only has to find the right step of the right goroutine. The report quotes the path around that position, so
-// no search looks for the conditions, operands or callers that the path shows anyway.
+// A search only chooses the quote, and places.go finds the statement that a report marks. So a search only has to
+// find the right step of the right goroutine. The report quotes the path around that position, so no search
+// looks for the conditions, operands or callers that the path shows anyway.
 
 import (
 	"cmp"
@@ -25,17 +26,12 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// Labels for the lines of a cause (Line.Role). The choice of lines is a heuristic, so a label only describes what the
-// line does, and never claims that the line is wrong.
+// Labels for the lines of a cause (Line.Role). A line gets one only if it is certain, and most lines get none.
 var (
-	// A condition gets no label. The code is self-explanatory, and the trace doesn't show whether the condition
-	// mattered.
-	roleCondition = i18n.Text{}
+	roleCondition = i18n.Text{} // the label of a condition, which is empty
 
-	roleReturns = i18n.New("returns here", "在这里返回")
-	roleSends   = i18n.New("sends the request", "发出请求")
-	roleLast    = i18n.New("a goroutine's last recorded line", "某个 goroutine 最后被记录的一行")
-	roleWaits   = i18n.New("waits here at the end", "最后在这里等待") // only if a stack trace proves the wait
+	roleLast  = i18n.New("a goroutine's last recorded line", "某个 goroutine 最后被记录的一行")
+	roleWaits = i18n.New("waits here at the end", "最后在这里等待") // only if a stack trace proves the wait
 )
 
 func roleSets(name string) i18n.Text { return i18n.Sprintf("sets %s", "设置 %s", name) }
@@ -124,53 +120,43 @@ func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 	return lines
 }
 
-// showLast returns the lines at the given trace positions, each labeled as the last recorded line of a goroutine.
+// showLast returns the lines at which goroutines stopped for a while. It labels those at which one stayed to the end.
 func (r *replay) showLast(positions ...int) (lines []Line) {
 	for _, at := range positions {
+		s := r.Statement(at)
+		if s == nil {
+			continue
+		}
+		var role i18n.Text
+		if r.GoroutineAt(at).Last == at {
+			role = roleLast
+		}
+
 		// If a blocking statement is followed by continue or break, the trace lists both before the goroutine blocks.
 		// Show the blocking statement.
-		if s := r.Statement(at); s != nil && is[*ast.BranchStmt](s) && r.Marks[at].InBlock {
+		if is[*ast.BranchStmt](s) && r.Marks[at].InBlock {
 			at--
 		}
 		if r.onlyCompared(at) {
-			lines = append(lines, r.showPart(roleLast, at, r.Statement(at).Parent.Node.Pos()))
+			lines = append(lines, r.showPart(role, at, r.Statement(at).Parent.Node.Pos()))
 			continue
 		}
-		lines = append(lines, r.show(r.describeWait(at, roleLast), at)...)
+		lines = append(lines, r.show(r.describeWait(at, role), at)...)
 	}
 	return lines
 }
 
-// showAction is like show, with labels that follow from the syntax: "sets x", "returns here" or "calls f".
+// showAction is like show, without a label. For a case that may not have matched, it returns the line of the switch.
 func (r *replay) showAction(positions ...int) (lines []Line) {
 	for _, at := range positions {
 		if s := r.Statement(at); s != nil {
 			if r.onlyCompared(at) {
 				s = s.Parent
 			}
-			lines = append(lines, r.showPart(r.describe(s), at, s.Node.Pos()))
+			lines = append(lines, r.showPart(i18n.Text{}, at, s.Node.Pos()))
 		}
 	}
 	return lines
-}
-
-func (r *replay) describe(s *statement) i18n.Text {
-	// Only one case of a select runs, so its assignments may not have happened.
-	if isBranch(s) || exectrace.IsLoop(s.Node) || is[*ast.SelectStmt](s) {
-		return roleCondition
-	}
-	if i := slices.IndexFunc(s.Names, func(name string) bool { return name != "_" && s.Assigns(name) != nil }); i >= 0 {
-		return roleSets(strings.TrimPrefix(s.Names[i], "."))
-	}
-	if is[*ast.ReturnStmt](s) {
-		return roleReturns
-	}
-	for _, c := range s.Calls {
-		if name := exectrace.Callee(c); slices.ContainsFunc(r.Statements, inFunction(name)) {
-			return i18n.Sprintf("calls %s", "调用 %s", name)
-		}
-	}
-	return i18n.Text{}
 }
 
 // firstFound returns the first of the positions that isn't -1, or -1.
@@ -386,7 +372,11 @@ func (r *replay) testsField(fields ...string) filter {
 // may pass its work to an event loop, so the search includes background goroutines. It skips the handlers of other
 // requests, and the goroutines that those handlers have started.
 func (r *replay) findInHandler(c *call, ok filter) int {
-	for to := cmp.Or(c.Answered, r.now); ; {
+	return r.findInHandlerUpTo(c, len(r.Marks), ok)
+}
+
+func (r *replay) findInHandlerUpTo(c *call, to int, ok filter) int {
+	for to := min(to, cmp.Or(c.Answered, r.now)); ; {
 		at := r.Last(c.To, c.Arrived, to, ok)
 		if q := r.RequestAt(at); q == nil || q.Sent == c.Sent {
 			return at

@@ -7,7 +7,6 @@ import (
 	"go/ast"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // isApply reports whether s sends on a channel of ApplyMsg.
@@ -20,15 +19,21 @@ func (r *replay) isApply(s *statement) bool {
 	})
 }
 
+// findApply returns the statement that sent the message on applyCh at a position. previousAt is the position of the
+// previous message, or -1.
+func (r *replay) findApply(previousAt, at int) int {
+	// Before the service gets to look at a message, its sender may already have gone on to the next one.
+	sends := r.findOnServer(at, r.isApply)
+	for earlier := sends; earlier > previousAt; earlier = r.findInGoroutine(earlier, r.isApply) {
+		sends = earlier
+	}
+	return sends
+}
+
 // showApplyOrder returns the source lines that explain why a message on applyCh is out of order. `at` is the index of
 // that message in the execution trace. previousAt is the index of the previous message, or -1.
 func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
-	// Before the service gets to look at a message, its sender may already have gone on to the next one.
-	last := r.findOnServer(at, r.isApply)
-	sends := last
-	for earlier := last; earlier > previousAt; earlier = r.findInGoroutine(earlier, r.isApply) {
-		sends = earlier
-	}
+	last, sends := r.findOnServer(at, r.isApply), r.findApply(previousAt, at)
 	v := r.Named.Applied
 
 	// Two goroutines that send on applyCh can overtake each other. Look for a second sender that was active since the
@@ -75,14 +80,16 @@ func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 	for holder >= 0 && (r.Exited[r.Marks[holder].Goroutine] || r.findLatest(holder, r.now) != holder) {
 		holder = r.findOnServer(holder, is[*ast.SendStmt])
 	}
-	return append(r.show(i18n.Sprintf("%s gets this far", "%s 执行到这里", function), last),
-		r.showLast(firstFound(holder, r.findLatest(last, r.now)))...)
+	return append(r.showAction(last), r.showLast(firstFound(holder, r.findLatest(last, r.now)))...)
 }
 
 // blameStartResult returns a function that finds the line at which a call of Start returned.
 func (r *replay) blameStartResult(c *start) lineFinder {
-	returns := func(s *statement) bool { return inFunction("Start")(s) && is[*ast.ReturnStmt](s) }
-	return func() []Line { return r.showAction(r.findInGoroutine(c.Returned, returns)) }
+	return func() []Line { return r.showAction(r.findStartReturn(c)) }
+}
+
+func (r *replay) findStartReturn(c *start) int {
+	return r.findInGoroutine(c.Returned, func(s *statement) bool { return inFunction("Start")(s) && is[*ast.ReturnStmt](s) })
 }
 
 // blameEarlyApply is for a server that applies an entry too early. Usually it committed the entry too early, and
@@ -102,6 +109,13 @@ func (r *replay) showMissedCommit(c *call) []Line {
 	return r.showAction(firstFound(r.findInHandler(c, sets), decides, r.findAnswer(c)))
 }
 
+// lacksCommit reports whether follower s seems to have a lower commit index than request c gave it. Unlike
+// ignoresCommit, it accepts a variable that was only guessed from its name.
+func (r *replay) lacksCommit(s *server, c *call) bool {
+	commit := r.Named.Commit
+	return c.To == s.id && commit != "" && r.Number(s.id, commit, r.now) < committedBy(c)
+}
+
 // showMissedApply is for a server that doesn't apply the entries that request c marks as committed. It returns the
 // server's last commit, and its applier's last line.
 func (r *replay) showMissedApply(s *server, c *call) []Line {
@@ -109,7 +123,7 @@ func (r *replay) showMissedApply(s *server, c *call) []Line {
 	commit := r.Named.Commit
 	applied := r.Named.Applied
 
-	if c.To == s.id && commit != "" && r.Number(s.id, commit, r.now) < index {
+	if r.lacksCommit(s, c) {
 		return r.showMissedCommit(c)
 	}
 	if r.Number(s.id, applied, r.now) >= index {

@@ -97,13 +97,15 @@ func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 	}
 }
 
+// raisesTerm reports whether s increments the current term, as a candidate does.
+func (r *replay) raisesTerm(s *statement) bool { return isIncrement(s, "."+nameOf(r.Named.Term)) }
+
 // showMissedElection returns the lines that kept s from starting an election before the end of the run.
 func (r *replay) showMissedElection(s *server) []Line {
-	raisesTerm := func(st *statement) bool { return isIncrement(st, "."+nameOf(r.Named.Term)) }
-	decides := r.findBlockingTest(s.id, r.StepEnd(s.timeoutStart), r.now, raisesTerm)
+	decides := r.findBlockingTest(s.id, r.StepEnd(s.timeoutStart), r.now, r.raisesTerm)
 	lines := r.showAction(decides)
 	if decides < 0 {
-		lines = r.showWait(r.findWait(s.id, s.boot, r.now, raisesTerm))
+		lines = r.showWait(r.findWait(s.id, s.boot, r.now, r.raisesTerm))
 	}
 
 	// A former leader may have stepped down without starting its timer.

@@ -154,7 +154,7 @@ func (r *replay) showRequestField(c *call, field string) []Line {
 	if lines := r.showField(c.Sent, field); lines != nil && (senderSets(field) || !senderSets(c.request.Term.Name())) {
 		return lines
 	}
-	return r.show(roleSends, r.findSend(c))
+	return r.showAction(r.findSend(c))
 }
 
 // omitsField returns the trace index of the statement that built request c, and reports whether the given field was

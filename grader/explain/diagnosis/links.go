@@ -30,7 +30,8 @@ func (r *replay) isHarmless(f *finding) bool {
 func (r *replay) isLinked(f *finding, symptom Symptom) bool {
 	switch broken := symptom.Property; {
 	case f.rule.isStall():
-		return true
+		waitsForEntries := broken == check.Agreement || broken == check.Recovery
+		return !waitsForEntries || f.delayed == nil || !r.hasCaughtUp(f.delayed)
 	case broken == check.TermMonotonicity, broken == check.DurableTerm:
 		return f.server == symptom.Server
 	case broken == check.ElectionSafety:
@@ -52,6 +53,21 @@ func (r *replay) isLinked(f *finding, symptom Symptom) bool {
 	silentSince := r.servers[f.server].timeoutStart
 	isOverdue := silentSince < f.at && r.age(silentSince) >= longestTimeout
 	return f.isHarmless != nil || (f.topics&leaderless != 0 && isOverdue && symptom.Property == check.LeaderElected)
+}
+
+// hasCaughtUp reports whether s has applied the test's last command, and as many entries as any other server. The test
+// then doesn't wait for s, so an exchange with s that leads nowhere is only a habit of the program.
+func (r *replay) hasCaughtUp(s *server) bool {
+	if slices.ContainsFunc(r.servers, func(other *server) bool { return other.applied > s.applied }) {
+		return false
+	}
+	for _, c := range slices.Backward(r.starts.All) {
+		// A test repeats a command that takes too long, so s may have applied an earlier copy.
+		if isAccepted := c.Index > 0; isAccepted {
+			return s.applied >= c.Index || s.command == c.Command
+		}
+	}
+	return false
 }
 
 // affectsElection reports whether the mistake f can have given a term a wrong leader. It must concern that term, and

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
@@ -30,9 +31,12 @@ func (r ruleContext) reportObserved(s *server, step observer.WrongStep, e observ
 	at := r.now
 	c := r.newCall(e.Call)
 	f := r.reportText(s, at, func() []Line { return r.showObserved(step, e, at) }, step.What)
+	f.marking(func() *place.Place { return r.placeObserved(step, e, at) })
 	f.observed = step.Rule
 
 	switch {
+	case step.Rule == observer.LeaderRefused:
+		f.delaying(s)
 	case r.rule.isStall():
 	case r.rule.needsRestart:
 		f.isHarmless = func() bool { return !s.crashesBeforeSave(at) }
@@ -103,15 +107,64 @@ func (r *replay) showObserved(step observer.WrongStep, e observer.Evidence, at i
 	return r.showChange(s.id, r.Named.Commit, at)
 }
 
+// placeObserved returns the place of a wrong step that the observer noticed at trace position `at`.
+func (r *replay) placeObserved(step observer.WrongStep, e observer.Evidence, at int) *place.Place {
+	c := r.newCall(cmp.Or(e.Call, r.calls.Of(r.Record(at).ID)))
+	switch step.Rule {
+	case observer.TermIgnored:
+		return r.markIgnoredTerm(c, step.Server == c.From)()
+	case observer.TermHidden:
+		return r.markHiddenTerm(c)()
+	case observer.OldRequest, observer.NoMatch, observer.VoteForOldLog:
+		return r.placeAcceptance(c)
+	case observer.VoteRefused, observer.LeaderRefused:
+		return r.placeRefusal(c)
+	case observer.WrongRequest, observer.WrongCommit:
+		return r.placeWrongRequest(c, cmp.Or(e.Field, "Entries"))
+	}
+
+	switch step.Rule.Row().Subject {
+	case observer.SavedTerm:
+		return r.placeRecentChange(step.Server, r.Named.Term, at)
+	case observer.SavedVote:
+		return r.placeRecentChange(step.Server, r.Named.Vote, at)
+	case observer.SavedLog:
+		return r.placeRecentChange(step.Server, r.Named.Log, at)
+	}
+	return nil
+}
+
+// placeWrongRequest returns the statement that filled in the wrong field of request c, or the one that stored the value
+// if the request only passes it on.
+func (r *replay) placeWrongRequest(c *call, field string) *place.Place {
+	switch q := c.request; {
+	case field == q.LogTerm.Name():
+		return r.markLogTerm(c, r.committed[c.index()], r.namesSnapshot(c))()
+	case r.passesOnCommit(c, field):
+		return r.placeChange(c.From, r.Named.Commit, allElements, c.Sent)
+	}
+	return r.placeRequestField(c, field)
+}
+
+// namesSnapshot reports whether the entry that request c names is no longer in its sender's log.
+func (r *replay) namesSnapshot(c *call) bool {
+	log := r.stateAt(c.From, c.Sent).log
+	return log.Known && !log.Has(c.index())
+}
+
+// passesOnCommit reports whether a field of request c is leaderCommit, and its sender had committed that entry.
+func (r *replay) passesOnCommit(c *call, field string) bool {
+	return field == c.request.Commit.Name() && r.Number(c.From, r.Named.Commit, c.Sent) >= c.commit()
+}
+
 // showWrongRequest returns the line that filled in the wrong field of request c, and the line that stored the value if
 // the request only passes it on.
 func (r *replay) showWrongRequest(c *call, field string) []Line {
 	lines := r.showRequestField(c, field)
 	switch q := c.request; {
 	case field == q.LogTerm.Name():
-		log := r.stateAt(c.From, c.Sent).log
-		return r.blameLogTerm(c, r.committed[c.index()], log.Known && !log.Has(c.index()))()
-	case field == q.Commit.Name() && r.Number(c.From, r.Named.Commit, c.Sent) >= c.commit():
+		return r.blameLogTerm(c, r.committed[c.index()], r.namesSnapshot(c))()
+	case r.passesOnCommit(c, field):
 		return r.showChange(c.From, r.Named.Commit, c.Sent)
 	case q.Kind == schema.Snapshot:
 		return append(lines, r.showSnapshotUpdate(r.servers[c.From], c.Sent)...)

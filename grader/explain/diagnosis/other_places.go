@@ -28,11 +28,19 @@ func (r *replay) findOthers(c *Cause, f *finding) (others []grader.Cause) {
 		other := r.causeOf(same[i], grader.CauseUnrelated, same[i].lines())
 		if other.Lines != nil && !sharesCode(other.Lines, named) {
 			other.Prints = nil
+			if !other.listsPlace() {
+				other.Place = nil // no path will show that line
+			}
 			others = append(others, other.Cause)
 			named = append(named, other.Lines...)
 		}
 	}
 	return others
+}
+
+// listsPlace reports whether c has a place, and one of c.Lines is its line.
+func (c *Cause) listsPlace() bool {
+	return c.Place != nil && slices.ContainsFunc(c.Lines, func(l grader.CauseLine) bool { return l.Place() == c.Place.String() })
 }
 
 // isSameMistake reports whether f shows the same mistake as the finding `first`. There are two cases:

@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/grader/explain/roles"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
@@ -145,9 +146,12 @@ func (r *replay) showLastJump(stop *grader.Cause) []Line {
 	if latest.At < 0 {
 		return nil
 	}
+	if p := place.ChangesVariable(r.Trace, latest.At, v); p != nil {
+		return r.show(i18n.Sprintf("previously set %s to %d", "把 %s 设为了 %d", nameOf(v), latest.Element(0)), p.At())
+	}
 	w := r.findWriteOfChange(v, latest.At)
 	if s := r.Statement(w); s == nil || !r.setting(v)(s) {
 		return nil
 	}
-	return r.show(i18n.Sprintf("previously set %s to %d", "把 %s 设为了 %d", nameOf(v), latest.Element(0)), w)
+	return r.showAction(w)
 }

@@ -149,6 +149,8 @@ type finding struct {
 	hint i18n.Text
 	// link names the two servers if the finding is about a lack of progress between them. Otherwise it is nil.
 	link *stuckLink
+	// delayed is the follower that gets no entries because of this stall, or nil.
+	delayed *server
 }
 
 // A stuckLink is a pair of servers that exchange messages but make no progress.
@@ -157,6 +159,12 @@ type stuckLink struct{ server, peer int }
 // withLink records the two servers between which no progress is made, and returns f.
 func (f *finding) withLink(server, peer int) *finding {
 	f.link = &stuckLink{server, peer}
+	return f
+}
+
+// delaying records the follower that gets no entries because of the stall f, and returns f.
+func (f *finding) delaying(follower *server) *finding {
+	f.delayed = follower
 	return f
 }
 

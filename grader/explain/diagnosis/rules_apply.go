@@ -10,6 +10,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -60,13 +61,32 @@ var startResult = &rule{
 			r.report(s, r.now, r.blameStartResult(c),
 				"Server %d puts a command at index %d of its log, but Start returns index %d.",
 				"服务器 %d 把命令放在日志的索引 %d，Start 却返回索引 %d。", index, c.Index,
-			).isHarmless = func() bool { return r.renumbers }
+			).marking(r.markStartResult(c)).isHarmless = func() bool { return r.renumbers }
+		case r.Term != "" && r.misreportsTerm(s, c, r.Term):
+			// A lab may tolerate a wrong term, so it explains only a failure at this very call.
+			returned := r.Time(r.now)
+			r.report(s, r.now, r.blameStartResult(c), "On server %d, Start returns term %d, but %s is %d.",
+				"在服务器 %d 上，Start 返回了任期 %d，但 %s 是 %d。", c.Term, nameOf(r.Term), r.Number(s.id, r.Term, r.now),
+			).marking(r.markStartResult(c)).isHarmless = func() bool { return returned < r.End }
 		case r.ViolatedAfter(r.now):
 			r.report(s, r.now, r.blameStartResult(c),
 				"Server %d accepts a command, and Start returns index %d and term %d.",
-				"服务器 %d 接受了命令，Start 返回索引 %d 和任期 %d。", c.Index, c.Term)
+				"服务器 %d 接受了命令，Start 返回索引 %d 和任期 %d。", c.Index, c.Term).marking(r.markStartResult(c))
 		}
 	},
+}
+
+// misreportsTerm reports whether a call of Start returned a term that the variable v of s never had during the call.
+func (r *replay) misreportsTerm(s *server, c *start, v variable) bool {
+	return c.Term < r.Number(s.id, v, c.Called) || c.Term > r.Number(s.id, v, c.Returned)
+}
+
+// mayMisreportTerm is like misreportsTerm, but also accepts weaker evidence.
+func (r *replay) mayMisreportTerm(s *server, c *start) bool {
+	if v := r.Named.Term; v != "" {
+		return r.misreportsTerm(s, c, v)
+	}
+	return c.Term != s.reportedTerm
 }
 
 // The rule `uncommitted` finds the source lines that applied an entry before it was committed. It fires for every
@@ -77,7 +97,8 @@ var uncommitted = &rule{
 	title: titleUncommitted,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		r.report(s, r.now, r.blameEarlyApply(s, m.index, r.blameWrite(s, r.Named.Commit, allElements)),
-			"Server %d applies entry %d before any leader may commit it.", "服务器 %d 应用了条目 %d，而此时还没有领导者可以提交它。", m.index)
+			"Server %d applies entry %d before any leader may commit it.", "服务器 %d 应用了条目 %d，而此时还没有领导者可以提交它。", m.index,
+		).marking(r.markEarlyApply(s, m.index))
 	},
 }
 
@@ -100,7 +121,7 @@ var applyOrder = &rule{
 		case m.Kind == sim.RecApplySnapshot && m.index < s.applied:
 			f := r.report(s, at, order,
 				"Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
-				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied)
+				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied).marking(r.markApply(s))
 			if c := r.findOutdatedSnapshot(s, m.index); c != nil {
 				f.lines = func() []Line {
 					reads := r.findNext(s.id, c.Arrived, func(st *statement) bool { return st.Uses(c.request.Index.Name()) })
@@ -110,7 +131,7 @@ var applyOrder = &rule{
 			}
 		case r.isOutOfOrder(s, m) && r.findUnreadableSnapshot(s) < 0:
 			r.report(s, at, order, "Server %d sends index %d on applyCh, but the next index must be %d.",
-				"服务器 %d 向 applyCh 发送了索引 %d，但下一个索引应该是 %d。", m.index, s.applied+1)
+				"服务器 %d 向 applyCh 发送了索引 %d，但下一个索引应该是 %d。", m.index, s.applied+1).marking(r.markApplyOrder(s, m))
 		}
 	},
 }
@@ -142,18 +163,18 @@ var wrongCommand = &rule{
 		case m.differs && comparable && !r.renumbers:
 			r.report(s, at, func() []Line { return r.showField(at, "Command") },
 				"Server %d hands its service a command for index %d that differs from the one in its log.",
-				"服务器 %d 为索引 %d 交给服务的命令，与它日志中该处的命令不同。", m.index)
+				"服务器 %d 为索引 %d 交给服务的命令，与它日志中该处的命令不同。", m.index).marking(r.markApply(s))
 		case m.command != 0 && m.command == s.command:
 			r.report(s, at, func() []Line {
 				return append(r.showChange(s.id, r.Named.Log, at), r.showField(at, "Command")...)
 			}, "Server %d hands its service the same command for the indexes %d and %d.",
-				"服务器 %d 为索引 %d 和 %d 交给服务的是同一条命令。", s.applied, m.index)
+				"服务器 %d 为索引 %d 和 %d 交给服务的是同一条命令。", s.applied, m.index).marking(r.markApply(s))
 		case len(r.starts.All) == 0:
 			r.report(s, at, func() []Line {
 				return append(r.showField(at, "Command"), r.showChange(s.id, r.Named.Log, at)...)
 			},
 				"Server %d hands its service entry %d as a command, although nobody has called Start.",
-				"服务器 %d 把条目 %d 当作命令交给了服务，但还没有人调用过 Start。", m.index)
+				"服务器 %d 把条目 %d 当作命令交给了服务，但还没有人调用过 Start。", m.index).marking(r.markApply(s))
 		}
 	},
 }
@@ -189,7 +210,8 @@ var commitIgnored = &rule{
 		if c, at := r.findUnapplied(s); c != nil && r.ignoresCommit(s, c) {
 			r.report(s, at, func() []Line { return r.showMissedCommit(c) },
 				"Server %d accepts a request which says that entry %d is committed, but its %s stays at %d.",
-				"服务器 %d 接受的请求表明条目 %d 已经提交，它的 %s 却停在 %d。", committedBy(c), nameOf(r.Commit), s.commit).isHarmless = never
+				"服务器 %d 接受的请求表明条目 %d 已经提交，它的 %s 却停在 %d。", committedBy(c), nameOf(r.Commit), s.commit,
+			).marking(func() *place.Place { return r.placeMissedApply(s, c) }).isHarmless = never
 		}
 	},
 }
@@ -202,7 +224,8 @@ var notApplied = &rule{
 		if c, at := r.findUnapplied(s); c != nil && !r.ignoresCommit(s, c) {
 			r.report(s, at, func() []Line { return r.showMissedApply(s, c) },
 				"Server %d knows that entry %d is committed, but its service gets no further than index %d.",
-				"服务器 %d 知道条目 %d 已经提交，但它的服务一直停在索引 %d。", committedBy(c), s.applied).isHarmless = never
+				"服务器 %d 知道条目 %d 已经提交，但它的服务一直停在索引 %d。", committedBy(c), s.applied,
+			).marking(func() *place.Place { return r.placeMissedApply(s, c) }).isHarmless = never
 		}
 	},
 }

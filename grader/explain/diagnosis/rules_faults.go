@@ -8,6 +8,7 @@ package diagnosis
 // goroutines follow, separated by blank lines. A trace position is an index into the execution trace.
 
 import (
+	"cmp"
 	"go/ast"
 	"regexp"
 	"slices"
@@ -17,7 +18,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/grader/explain/roles"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -58,14 +61,22 @@ func stackLines(code *exectrace.Code, stack string, role i18n.Text, server int, 
 }
 
 // Stopped returns a cause with the line at which a program stopped, for example with a panic, and that line's callers.
-// It returns nil if the stack trace contains none of the student's lines.
-func Stopped(code *exectrace.Code, stack string, server int, time sim.Time) *Cause {
+// It returns nil if the stack trace contains none of the student's lines. `broken` is the violated property.
+func Stopped(code *exectrace.Code, broken check.Property, stack string, server int, time sim.Time) *Cause {
 	for goroutine := range strings.SplitSeq(stack, "\n\n") {
 		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
 		if lines := stackLines(code, callers, CallerRole, server, time); lines != nil {
-			lines[0].Role = i18n.New("stops here", "在这里停止")
+			lines[0].Role = i18n.Text{}
 			c := newCause(stopped, grader.CauseStop, time, server)
 			c.addLines(lines)
+
+			// After any other fault, such as an endless loop, the stack shows only where the grader interrupted it.
+			switch broken {
+			case check.NoPanic:
+				c.setPlace(place.Panics(code, stack, server, time))
+			case check.NoExit:
+				c.setPlace(place.Exits(code, stack, server, time))
+			}
 			return c
 		}
 	}
@@ -106,6 +117,7 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	c.Stack = holderStack(dump, lines[0])
 	lines[0].Role = holderRole(code, c.Stack, lines[0])
 	c.addLines(slices.Concat(lines[:1], held, lines[1:]))
+	c.setPlace(place.WaitsToSend(code, c.Stack, server, time))
 	return c
 }
 
@@ -119,34 +131,21 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	}
 
 	r := newReplay(t, new(roles.Roles), nil, nil)
-	lock := t.At(held[0].File, held[0].Line)
-	end := len(t.Marks) - 1
-
-	// Search backward for the last goroutine that got past the Lock statement. Goroutines that only reached the
-	// statement are still waiting for the lock.
-	lockedAt := -1
-	passed := map[int32]bool{}
-	for at := end; at >= 0 && lockedAt < 0; at-- {
-		if m, s := t.Marks[at], t.Statement(at); s != nil && int(m.Server) == server {
-			if s == lock && passed[m.Goroutine] {
-				lockedAt = at
-			}
-			passed[m.Goroutine] = passed[m.Goroutine] || s != lock
-		}
-	}
+	lockedAt := r.findHolder(server, t.At(held[0].File, held[0].Line))
 	if lockedAt < 0 {
 		return nil
 	}
 
 	c := newCause(deadlock, grader.CauseStall, t.Time(lockedAt), server)
-	lockLines := r.show(roleLock, lockedAt)
-	last := r.findLatest(lockedAt, end)
+	lock, lockLines := r.Statement(lockedAt), r.show(roleLock, lockedAt)
+	last := r.findLatest(lockedAt, len(t.Marks)-1)
 	if returnedAt := r.findReturnWithLock(lockedAt, last); returnedAt >= 0 {
 		c.Rule = lockKept.name
 		c.setKind(grader.CauseWrong)
 		c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.",
 			"在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name)
-		c.addLines(append(r.show(roleReturns, returnedAt), lockLines...))
+		c.addLines(append(r.showAction(returnedAt), lockLines...))
+		c.setPlace(place.Returns(t, returnedAt))
 		return c
 	}
 
@@ -164,7 +163,76 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	c.addLines(r.show(holderRole(t.Code, c.Stack, reached), last))
 	c.addLines(lockLines)
 	c.spots[0].IsFinal = true
+	c.setPlace(cmp.Or(place.WaitsToSend(t.Code, c.Stack, server, t.Time(last)), r.placePendingCall(last)))
 	return c
+}
+
+// findHolder returns the position at which the holder of a lock took it, or -1. `lock` is the statement that did so. If
+// that is in a wrapper such as rf.acquire, the result is the call of the wrapper.
+//
+// The holder is the goroutine that last got past the statement. Those that only reached it are still waiting.
+func (r *replay) findHolder(server int, lock *statement) (lockedAt int) {
+	// An attempt is one execution of the lock statement. The trace can list an inlined function before its call, so a
+	// call proves no progress. `calls` holds the lock statement and its callers.
+	type attempt struct {
+		at    int
+		calls []*statement
+	}
+	waiting := map[int32]*attempt{}
+
+	lockedAt = -1
+	for at, m := range r.Marks {
+		s, a := r.Statement(at), waiting[m.Goroutine]
+		switch {
+		case s == nil || int(m.Server) != server:
+		case a == nil && s == lock:
+			a = &attempt{at, []*statement{lock}}
+			waiting[m.Goroutine] = a
+		case a == nil || slices.Contains(a.calls, s):
+		case r.leadsToCall(at, a.calls[len(a.calls)-1].Function):
+			if s.Call(a.calls[len(a.calls)-1].Function.Name.Name) != nil {
+				a.calls = append(a.calls, s)
+			}
+		default:
+			lockedAt = a.at
+			delete(waiting, m.Goroutine)
+		}
+	}
+
+	if lockedAt < 0 || !isLockWrapper(r.Code, lock.Function) {
+		return lockedAt
+	}
+	calls := calling(lock.Function.Name.Name)
+	return firstFound(r.FindInBlock(r.BlockEnd(lockedAt), calls), r.findInGoroutine(lockedAt, calls), lockedAt)
+}
+
+// leadsToCall reports whether the statement at a position calls a function, or precedes such a call in its basic block.
+func (r *replay) leadsToCall(at int, function *ast.FuncDecl) bool {
+	for next := at; next == at || (next < len(r.Marks) && r.Marks[next].InBlock); next++ {
+		if r.Statement(next).Call(function.Name.Name) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// isLockWrapper reports whether a function is meant to return with the lock held, as rf.lock() is.
+func isLockWrapper(code *exectrace.Code, function *ast.FuncDecl) bool {
+	doesMore := func(s *statement) bool {
+		return s.Function == function && s.Call("Lock", "RLock") == nil && !s.Prints()
+	}
+	return strings.Contains(strings.ToLower(function.Name.Name), "lock") || !slices.ContainsFunc(code.Statements, doesMore)
+}
+
+// placePendingCall returns the statement at a position if it is a goroutine's last one, and waits for the reply to an
+// RPC.
+func (r *replay) placePendingCall(last int) *place.Place {
+	for _, q := range slices.Backward(r.Requests) {
+		if q.From >= 0 && q.Sent > last && r.Marks[q.Sent].Goroutine == r.Marks[last].Goroutine {
+			return place.SendsRPC(r.Trace, q.Sent)
+		}
+	}
+	return nil
 }
 
 // holderRole returns the report's label for `reached`, the last source line that a lock's holder got to. The label
@@ -220,15 +288,25 @@ func (r *replay) findDeferredUnlock(lockedAt, last int) int {
 
 // findReturnWithLock detects a function that took a lock and returned without unlocking. The arguments are indexes in
 // the execution trace: the Lock, and the goroutine's last statement. It returns the index of the return statement, or
-// -1.
+// of the function's last statement if it ended without one, or -1.
 func (r *replay) findReturnWithLock(lockedAt, last int) int {
 	lock := r.Statement(lockedAt)
-	returnedAt := -1
+	if isLockWrapper(r.Code, lock.Function) {
+		return -1
+	}
+
+	returnedAt, lastInFunction, unlocks := -1, -1, false
 	for at := lockedAt + 1; at <= last; at++ {
 		s := r.Statement(at)
-		if s == nil || s.Function != lock.Function || r.Marks[at].Goroutine != r.Marks[lockedAt].Goroutine {
+		if s == nil || r.Marks[at].Goroutine != r.Marks[lockedAt].Goroutine {
 			continue
 		}
+		unlocks = unlocks || s.Call("Unlock", "RUnlock") != nil
+		if s.Function != lock.Function {
+			continue
+		}
+
+		lastInFunction = at
 		switch {
 		case is[*ast.DeferStmt](s):
 			return -1
@@ -240,9 +318,8 @@ func (r *replay) findReturnWithLock(lockedAt, last int) int {
 		}
 	}
 
-	if strings.Contains(strings.ToLower(lock.Function.Name.Name), "lock") {
-		// A wrapper such as rf.lock() is meant to return with the lock held.
-		return -1
+	if returnedAt < 0 && !unlocks && r.Exited[r.Marks[lockedAt].Goroutine] {
+		return lastInFunction
 	}
 	return returnedAt
 }

@@ -34,6 +34,7 @@ var wrongRequest = &rule{
 			f := r.report(s, r.now, r.blameLogTerm(c, term, !s.log.Has(last)),
 				"Server %d asks for votes with %s %d, but its last entry, number %d, has term %d.",
 				"服务器 %d 请求投票时 %s 为 %d，但它的最后一个条目 %d 属于任期 %d。", field.Name(), c.logTerm(), last, term)
+			f.marking(r.markLogTerm(c, term, !s.log.Has(last)))
 			f.topics |= leaderless
 			f.isHarmless = func() bool {
 				// A lastLogTerm that is too high matters only if the candidate wins the election. A lastLogTerm that
@@ -56,7 +57,8 @@ var wrongRequest = &rule{
 		if r.SameIndexes && aboveOwn && r.lacksMajority(s, leader, c.commit()) {
 			r.report(s, r.now, func() []Line { return r.showRequestField(c, commit.Name()) },
 				"Server %d sends %s %d, although no majority has that entry.",
-				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit()).upTo(c.commit())
+				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit(),
+			).marking(r.markRequestField(c, commit.Name())).upTo(c.commit())
 		}
 
 		if c.namesEntry() {
@@ -83,7 +85,7 @@ func (r ruleContext) checkPreviousTerm(s *server, leader *leadership, c *call) {
 	r.report(s, r.now, r.blameLogTerm(c, want, i == s.log.Base),
 		"Server %d sends %s with %s %d, but its entry %d has term %d.",
 		"服务器 %d 发出的 %s 中 %s 为 %d，但它的条目 %d 属于任期 %d。", c.Method, q.LogTerm.Name(), c.logTerm(), i, want,
-	).isHarmless = func() bool {
+	).marking(r.markLogTerm(c, want, i == s.log.Base)).isHarmless = func() bool {
 		bareHeartbeat := c.logTerm() <= 0 && len(q.Entries) == 0
 		caughtUp := leader.confirmed[c.To] > i || peer.applied > i
 		return c.isAppend() && (caughtUp || (bareHeartbeat && peer.applied == i))
@@ -99,7 +101,7 @@ func (r ruleContext) checkSentEntries(s *server, leader *leadership, c *call) {
 			r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") },
 				"Server %d sends an entry of term %d for index %d. In its log as the leader of term %d, that entry has term %d.",
 				"服务器 %d 为索引 %[3]d 发出了任期 %[2]d 的条目，但在它担任任期 %[4]d 的领导者时的日志里，该条目属于任期 %[5]d。", e.Term, i, c.term(), want,
-			).isHarmless = r.harmlessIfRegained(r.servers[c.To], i, want)
+			).marking(r.markRequestField(c, "Entries")).isHarmless = r.harmlessIfRegained(r.servers[c.To], i, want)
 			return
 		}
 	}
@@ -173,7 +175,7 @@ var matchTooHigh = &rule{
 					"Server %d begins to lead term %d with %s still at %d for server %d, which has confirmed nothing in this term.",
 					"服务器 %d 成为任期 %d 的领导者时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。",
 					s.term, nameOf(r.Match), m.index, m.peer,
-				).upTo(m.index).isHarmless = func() bool {
+				).marking(r.markPromotion(s, s.term)).upTo(m.index).isHarmless = func() bool {
 					// Another goroutine may reset matchIndex right after the election.
 					return m.isHarmless() || r.Version(s.id, r.Match, r.afterPause(at)).Element(m.peer) < m.index
 				}
@@ -181,7 +183,7 @@ var matchTooHigh = &rule{
 				r.report(s, r.Version(s.id, r.Match, at).At, r.blameMatchIndex(s, m.peer, m.reply),
 					"Server %d records that server %d has entry %d, but server %[2]d has confirmed %[4]v.",
 					"服务器 %d 记下服务器 %d 已有条目 %d，但服务器 %[2]d %[4]v。", m.peer, m.index, confirmedText(m.confirmed),
-				).upTo(m.index).isHarmless = m.isHarmless
+				).marking(r.markChange(s, r.Match, m.peer)).upTo(m.index).isHarmless = m.isHarmless
 			}
 		}
 	},
@@ -205,7 +207,8 @@ var oldReply = &rule{
 				r.report(s, at, func() []Line { return r.showReplyCheck(m.reply, at) },
 					"Server %d leads term %d. After a reply to a request of term %d, it records that server %d has entry %d.",
 					"服务器 %d 是任期 %d 的领导者。它收到任期 %d 的请求的回复后，就记下服务器 %d 已有条目 %d。",
-					s.term, m.reply.term(), m.peer, m.index).upTo(m.index).isHarmless = m.isHarmless
+					s.term, m.reply.term(), m.peer, m.index,
+				).marking(r.markChange(s, r.Match, m.peer)).upTo(m.index).isHarmless = m.isHarmless
 			}
 		}
 	},
@@ -233,7 +236,7 @@ var leaderCommit = &rule{
 
 		term := s.log.Term(i)
 		at := r.Version(s.id, r.Commit, s.at).At
-		wrote := r.blameWrite(s, r.Commit, allElements)
+		wrote, commits := r.blameWrite(s, r.Commit, allElements), r.markChange(s, r.Commit, allElements)
 		// Committing an entry of an earlier term is safe if all servers have the entry (§5.4.2).
 		atRisk := term != s.term && slices.ContainsFunc(r.servers, func(p *server) bool { return p.log.Lacks(i, term) })
 		ownConfirmed := r.hasMajority(s, func(peer *server) bool { return leader.log[leader.confirmed[peer.id]] == s.term })
@@ -241,12 +244,12 @@ var leaderCommit = &rule{
 		switch {
 		case r.lacksMajority(s, leader, i):
 			r.report(s, at, wrote, "Server %d commits entry %d, although no majority has it.",
-				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).upTo(i).isHarmless = r.harmlessIfKept(i, term)
+				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).marking(commits).upTo(i).isHarmless = r.harmlessIfKept(i, term)
 		case atRisk && !ownConfirmed && !r.unreadable:
 			r.report(s, at, wrote,
 				"Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
 				"服务器 %d 提交了任期 %[3]d 的条目 %[2]d，但多数派还没有确认它自己任期 %[4]d 的任何条目。", i, term, s.term,
-			).upTo(i).isHarmless = r.harmlessIfKept(i, term)
+			).marking(commits).upTo(i).isHarmless = r.harmlessIfKept(i, term)
 		}
 	},
 }
@@ -284,13 +287,14 @@ var followerCommit = &rule{
 		r.report(s, s.at, lines,
 			"Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
 			"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request,
-		).upTo(i).isHarmless = r.harmlessIfKept(i, term)
+		).marking(r.markChange(s, r.Commit, allElements)).upTo(i).isHarmless = r.harmlessIfKept(i, term)
 	},
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.commit > max(c.old.commit, c.saved.commit) && r.hasUncommitted(s, s.commit) {
 			r.report(s, s.at, r.blameWrite(s, r.Commit, allElements),
 				"Server %d restarts with %s at %d, but no leader has committed that entry.",
-				"服务器 %d 重启后 %s 为 %d，但没有领导者提交过该条目。", nameOf(r.Commit), s.commit)
+				"服务器 %d 重启后 %s 为 %d，但没有领导者提交过该条目。", nameOf(r.Commit), s.commit,
+			).marking(r.markAssignmentInMake(s, r.Commit))
 		}
 	},
 }
@@ -320,12 +324,13 @@ var appliedEarly = &rule{
 
 		leader := r.leadershipOf(s, s.term)
 		lines := r.blameWrite(s, r.Named.Commit, allElements)
+		marks := r.markEarlyApply(s, w.index)
 		for peer := range r.Servers {
 			counted := peer != s.id && w.index <= r.Version(s.id, r.Named.Match, r.now).Element(peer)
 			if leader != nil && counted && leader.confirmed[peer] < w.index {
-				lines = r.blameWrite(s, r.Named.Match, peer)
+				lines, marks = r.blameWrite(s, r.Named.Match, peer), r.markChange(s, r.Named.Match, peer)
 			}
 		}
-		r.reportText(s, r.now, r.blameEarlyApply(s, w.index, lines), w.What).upTo(w.index)
+		r.reportText(s, r.now, r.blameEarlyApply(s, w.index, lines), w.What).marking(marks).upTo(w.index)
 	},
 }

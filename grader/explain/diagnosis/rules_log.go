@@ -8,9 +8,11 @@ package diagnosis
 // term, and gives 0 for an entry that was never seen. A log's Base is the index before its first entry.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/grader/explain/roles"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
@@ -29,10 +31,12 @@ var entryDropped = &rule{
 
 		reliedOn := s.leads || i <= old.commit || i <= s.ackedIndex(s.term)
 		if term := old.log.Term(i); leader.log[i] == term && reliedOn {
+			lacksEntry := func(l roles.Log) bool { return l.Lacks(i, term) }
 			// The removal is harmless if the server has the entry again at the end of the run.
 			r.report(s, r.firstLogChange(s, old.at, s.at), r.blameLogChange(s, old),
 				"Server %d removes entry %d from its log, although the entry doesn't conflict with the leader's log.",
-				"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i).isHarmless = r.harmlessIfRegained(s, i, term)
+				"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i,
+			).marking(r.markLogChange(s, old, lacksEntry)).isHarmless = r.harmlessIfRegained(s, i, term)
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
@@ -44,7 +48,7 @@ var entryDropped = &rule{
 			r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 		case !s.log.Known:
 			lines := func() []Line { return r.showLogWrite(s, at) }
-			r.reportText(s, at, lines, w.What).isHarmless = func() bool { return s.applied >= w.index }
+			r.reportText(s, at, lines, w.What).marking(r.markLogWrite(s)).isHarmless = func() bool { return s.applied >= w.index }
 		}
 	},
 }
@@ -55,7 +59,7 @@ var tailKept = &rule{
 	title: titleWrongEntry,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
-		r.reportText(s, at, func() []Line { return r.showLogWrite(s, at) }, w.What)
+		r.reportText(s, at, func() []Line { return r.showLogWrite(s, at) }, w.What).marking(r.markLogWrite(s))
 	},
 }
 
@@ -78,7 +82,8 @@ var wrongEntry = &rule{
 		if conflicts && keptNext {
 			r.report(s, s.at, r.blameLogChange(s, old),
 				"Server %d keeps the entries after index %d, although its entry there conflicts with the snapshot.",
-				"服务器 %d 保留了索引 %d 之后的条目，但它在该处的条目与快照冲突。", base)
+				"服务器 %d 保留了索引 %d 之后的条目，但它在该处的条目与快照冲突。", base,
+			).marking(r.markLogChange(s, old, func(roles.Log) bool { return true }))
 		}
 
 		for i := from; i <= s.log.Last(); i++ {
@@ -97,11 +102,16 @@ var wrongEntry = &rule{
 			i := c.index() + 1 + int64(k)
 			lacks := func(l roles.Log) bool { return l.Lacks(i, e.Term) }
 			if lacks(after) && r.holdsDuringCall(c, lacks) {
-				r.report(s, r.now, func() []Line {
+				lines := func() []Line {
 					test := r.findBlockingTestIn(c, r.setting(r.Named.Log))
 					return r.showAction(firstFound(test, r.findAnswer(c)))
-				}, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
-					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i).isHarmless = r.harmlessIfRegained(s, i, e.Term)
+				}
+				stores := func() *place.Place {
+					return cmp.Or(r.placeUpdate(r.inHandler(c), r.Named.Log), r.placeAcceptance(c))
+				}
+				r.report(s, r.now, lines, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
+					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i,
+				).marking(stores).isHarmless = r.harmlessIfRegained(s, i, e.Term)
 				return
 			}
 		}
@@ -127,6 +137,8 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	default:
 		return false
 	}
+
+	f.marking(r.markLogChange(s, old, func(l roles.Log) bool { return l.Has(i) && l.Term(i) == term }))
 
 	// The mistake is harmless if the entry is gone at the end of the run. It is also harmless if the leader turns out
 	// to have the same entry, and s is a follower that applied entries beyond it.
@@ -191,7 +203,9 @@ var noMatch = &rule{
 		r.report(s, c.Arrived, func() []Line { return r.showConsistencyCheck(c) },
 			"Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
 			"服务器 %d 接受了服务器 %d 的 %s，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
-		).isHarmless = func() bool { return len(q.Entries) == 0 && (regains() || !r.wasReliedOn(c)) }
+		).marking(r.markAcceptance(c)).isHarmless = func() bool {
+			return len(q.Entries) == 0 && (regains() || !r.wasReliedOn(c))
+		}
 	},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		mismatches := func(c *call) bool {
@@ -201,7 +215,8 @@ var noMatch = &rule{
 		if c := r.findUnansweredCommit(s, m.index, mismatches); c != nil {
 			r.report(s, c.Arrived, func() []Line { return append(r.showConsistencyCheck(c), r.showMissedCommit(c)...) },
 				"Server %d commits while it handles server %d's %s, although it lacks the previous entry, number %d of term %d.",
-				"服务器 %d 在处理服务器 %d 的 %s 时提交了条目，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm())
+				"服务器 %d 在处理服务器 %d 的 %s 时提交了条目，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
+			).marking(r.markEarlyApply(s, m.index))
 		}
 	},
 }
@@ -263,13 +278,19 @@ var leaderRefused = &rule{
 		}
 
 		atSnapshot := s.log.Base > 0 && s.log.Base == index
-		r.report(s, r.now, func() []Line {
+		f := r.report(s, r.now, func() []Line {
 			// If the previous entry is the snapshot's last one, begin with the line that stored the snapshot's term.
 			if atSnapshot {
 				return append(r.showSnapshotTerm(s.id, c.Arrived, term), r.showAction(r.findAnswer(c))...)
 			}
 			return r.showAction(r.findAnswer(c))
 		}, "Server %d refuses the %s of its leader, server %d, although their logs agree up to index %d, where the request begins.",
-			"服务器 %d 拒绝了领导者（服务器 %[3]d）的 %[2]s，但直到请求开始处的索引 %[4]d，两者的日志都一致。", c.Method, c.From, index).withLink(s.id, c.From)
+			"服务器 %d 拒绝了领导者（服务器 %[3]d）的 %[2]s，但直到请求开始处的索引 %[4]d，两者的日志都一致。", c.Method, c.From, index)
+		f.withLink(s.id, c.From).delaying(s).marking(func() *place.Place {
+			if atSnapshot && r.hasWrongSnapshotTerm(s.id, c.Arrived, term) {
+				return r.placeSnapshotTerm(s.id, c.Arrived)
+			}
+			return r.placeRefusal(c)
+		})
 	},
 }

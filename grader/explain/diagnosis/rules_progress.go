@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
@@ -37,10 +38,11 @@ var notSent = &rule{
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		// Report this only once, when the number of useless heartbeats reaches manyHeartbeats.
 		if s.links[c.To].isNthSetback(sentNothing, manyHeartbeats) {
-			r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") },
+			f := r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") },
 				"Server %d keeps sending %s without entries to server %d, which lacks entry %d.",
-				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last(),
-			).withLink(s.id, c.To).isHarmless = r.harmlessIfProgress(s, c)
+				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last())
+			f.marking(r.markRequestField(c, "Entries")).withLink(s.id, c.To).delaying(r.servers[c.To])
+			f.isHarmless = r.harmlessIfProgress(s, c)
 		}
 	},
 }
@@ -53,7 +55,8 @@ var slowBackUp = &rule{
 		if s.links[c.To].isNthSetback(wentBackOne, manyStepsBack) {
 			r.report(s, r.now, r.blameNextIndex(c),
 				"Server %d has gone back by a single entry after each of %d refusals from server %d.",
-				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", manyStepsBack, c.To).withLink(s.id, c.To).isHarmless = never
+				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", manyStepsBack, c.To,
+			).marking(r.markNextIndex(c)).withLink(s.id, c.To).delaying(r.servers[c.To]).isHarmless = never
 		}
 	},
 }
@@ -67,10 +70,12 @@ var sameRequest = &rule{
 			return
 		}
 
+		follower := r.servers[c.To]
 		if c.Accepted() {
 			f := r.report(s, r.now, r.blameNextIndex(c),
 				"Server %d sends its snapshot up to index %d again and again, although server %d has answered it.",
-				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", c.index(), c.To).withLink(s.id, c.To)
+				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", c.index(), c.To)
+			f.marking(r.markNextIndex(c)).withLink(s.id, c.To).delaying(follower)
 			f.isHarmless = r.harmlessIfProgress(s, c)
 			f.hint = hintSnapshotReply
 			return
@@ -79,10 +84,11 @@ var sameRequest = &rule{
 		// Going further back can't help if the follower has compacted the previous entry.
 		if base := r.stateAt(c.To, c.Arrived).log.Base; c.isAppend() && c.namesEntry() && 0 < base && c.index() < base {
 			lines := func() []Line { return append(r.showAction(r.findAnswer(c)), r.blameNextIndex(c)()...) }
-			f := r.report(r.servers[c.To], c.Answered, lines,
+			f := r.report(follower, c.Answered, lines,
 				"Server %d keeps refusing server %d's %s with %s %d, an index that its own snapshot already covers.",
 				"服务器 %d 一再拒绝服务器 %d 发来的 %[4]s 为 %[5]d 的 %[3]s，而它自己的快照已经包含了该索引。",
-				s.id, c.Method, c.request.Index.Name(), c.index()).withLink(c.To, s.id)
+				s.id, c.Method, c.request.Index.Name(), c.index())
+			f.marking(r.markRefusal(c)).withLink(c.To, s.id).delaying(follower)
 			f.isHarmless = r.harmlessIfProgress(s, c)
 			f.hint = hintInsideSnapshot
 			return
@@ -91,7 +97,8 @@ var sameRequest = &rule{
 		f := r.report(s, r.now, r.blameNextIndex(c),
 			"Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
 			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。",
-			c.Method, c.request.Index.Name(), c.index(), c.To).withLink(c.To, s.id)
+			c.Method, c.request.Index.Name(), c.index(), c.To)
+		f.marking(r.markRefusal(c)).withLink(c.To, s.id).delaying(follower)
 		f.isHarmless = r.harmlessIfProgress(s, c)
 		if c.request.Kind == schema.Snapshot { // the leader has nothing earlier to send
 			f.lines = func() []Line { return append(r.showAction(r.findAnswer(c)), r.blameNextIndex(c)()...) }
@@ -108,6 +115,8 @@ var sameRequest = &rule{
 			if !earlier.isAppend() {
 				f.hint = hintSnapshotReply
 			}
+		} else { // the follower may be right to refuse, and then it is the leader that must go further back
+			f.marking(r.markNextIndex(c))
 		}
 	},
 }
@@ -127,7 +136,8 @@ var sentAgain = &rule{
 			r.report(s, r.now, func() []Line {
 				return append(r.showRequestField(c, q.Index.Name()), r.showWrite(r.findWrite(s.id, r.Named.Next, c.To, c.Sent))...)
 			}, "Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
-				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, leader.confirmed[c.To])
+				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, leader.confirmed[c.To],
+			).marking(r.markRequestField(c, q.Index.Name()))
 		}
 	},
 }
@@ -168,11 +178,10 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 			continue
 		}
 
+		ack := leader.confirmedBy[peer]
+		findCount := func() int { return r.findBlockingTest(s.id, at, now, r.setting(commitVariable)) }
 		lines := func() []Line {
-			end := r.StepEnd(at)
-			handles := r.Last(s.id, at, end, r.setting(r.Named.Match))
-			counts := r.findBlockingTest(s.id, at, now, r.setting(commitVariable))
-			return r.showAction(counts, handles)
+			return r.showAction(findCount(), r.Last(s.id, at, r.StepEnd(at), r.setting(r.Named.Match)))
 		}
 
 		var f *finding
@@ -186,6 +195,7 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 				"服务器 %d 是任期 %d 的领导者，多数派也已确认它的条目 %d，%s 却停在 %d，直到 %.3f s。",
 				s.term, i, nameOf(commitVariable), commit, r.seconds(later[advance].At))
 		}
+		f.marking(func() *place.Place { return r.placeMissedCommit(ack, findCount()) })
 		f.withLink(s.id, peer).isHarmless = never
 	}
 }

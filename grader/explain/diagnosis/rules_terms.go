@@ -6,7 +6,10 @@ package diagnosis
 // r.Term and r.Role are the names of the student's variables, or "" if they are unknown. Values such as r.now and
 // c.Arrived are indexes into the trace, and r.age returns the milliseconds since such an index.
 
-import "github.com/raftlab/raftlab/internal/protocol/observer"
+import (
+	"github.com/raftlab/raftlab/grader/explain/place"
+	"github.com/raftlab/raftlab/internal/protocol/observer"
+)
 
 // termFalls detects a server whose current term decreases.
 var termFalls = &rule{
@@ -16,7 +19,7 @@ var termFalls = &rule{
 		if s.term < old.term {
 			r.report(s, r.Version(s.id, r.Term, s.at).At, r.blameWrite(s, r.Term, allElements),
 				"Server %d lowers its term from %d to %d.", "服务器 %d 把任期从 %d 降到了 %d。", old.term, s.term,
-			).inTerm(s.term).lostTerm = old.term
+			).marking(r.markChange(s, r.Term, allElements)).inTerm(s.term).lostTerm = old.term
 		}
 	},
 }
@@ -36,7 +39,8 @@ var stepsDown = &rule{
 		if c != nil && c.From == s.id && r.age(c.Arrived) == 0 {
 			r.report(s, at, func() []Line { return r.showAction(r.findRequest(c)) },
 				"Server %d leads term %d, sends %s to itself, and steps down.",
-				"服务器 %d 是任期 %d 的领导者，它向自己发送 %s，随后退位。", term, c.Method)
+				"服务器 %d 是任期 %d 的领导者，它向自己发送 %s，随后退位。", term, c.Method,
+			).marking(func() *place.Place { return place.SendsRPC(r.Trace, c.Sent) })
 			return
 		}
 
@@ -44,7 +48,9 @@ var stepsDown = &rule{
 		// to explain the failure.
 		r.report(s, at, r.blameWrite(s, r.Role, allElements),
 			"Server %d stops leading term %d, but stays in that term.", "服务器 %d 不再是任期 %d 的领导者，却仍处于该任期。", term,
-		).isHarmless = func() bool { return r.Number(s.id, r.Term, r.afterPause(at)) != term || r.isLongAgo(at) }
+		).marking(r.markChange(s, r.Role, allElements)).isHarmless = func() bool {
+			return r.Number(s.id, r.Term, r.afterPause(at)) != term || r.isLongAgo(at)
+		}
 	},
 }
 
@@ -57,7 +63,7 @@ var oldRequest = &rule{
 			r.report(s, r.now, r.blameTermComparison(c),
 				"Server %d is in term %d, but it accepts server %d's %s of term %d.",
 				"服务器 %d 处于任期 %d，却接受了服务器 %d 在任期 %[5]d 发出的 %[4]s。",
-				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term())
+				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term()).marking(r.markAcceptance(c))
 		}
 	},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
@@ -65,7 +71,7 @@ var oldRequest = &rule{
 			r.report(s, c.Arrived, r.blameTermComparison(c),
 				"Server %d is in term %d, but it commits while it handles server %d's %s of term %d.",
 				"服务器 %d 处于任期 %d，却在处理服务器 %d 在任期 %[5]d 发出的 %[4]s 时提交了条目。",
-				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term())
+				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term()).marking(r.markEarlyApply(s, m.index))
 		}
 	},
 }
@@ -93,10 +99,12 @@ var termIgnored = &rule{
 		if after := r.Number(s.id, r.Term, c.Answered); c.term() > after {
 			r.report(s, r.now, r.blameTermComparison(c),
 				"Server %d handles server %d's %s of term %d, but it stays in term %d.",
-				"服务器 %d 处理了服务器 %d 在任期 %[4]d 发出的 %[3]s，却仍停留在任期 %[5]d。", c.From, c.Method, c.term(), after)
+				"服务器 %d 处理了服务器 %d 在任期 %[4]d 发出的 %[3]s，却仍停留在任期 %[5]d。", c.From, c.Method, c.term(), after,
+			).marking(r.markIgnoredTerm(c, false))
 		} else if r.hasOldTerm(c) && hidesTerm {
 			r.report(s, r.now, r.blameTermComparison(c), "Server %d is in term %d, but its reply to %s says term %d.",
-				"服务器 %d 处于任期 %d，它对 %s 的回复里却写着任期 %d。", r.Number(s.id, r.Term, c.Arrived), c.Method, c.Reply().Term.Or(0))
+				"服务器 %d 处于任期 %d，它对 %s 的回复里却写着任期 %d。", r.Number(s.id, r.Term, c.Arrived), c.Method, c.Reply().Term.Or(0),
+			).marking(r.markHiddenTerm(c))
 		}
 	},
 	// The server hasn't processed the new reply yet, so check its reaction to the same peer's previous reply.
@@ -108,7 +116,8 @@ var termIgnored = &rule{
 		if c.term() == s.term && c.Reply().Term.Above(s.term) {
 			r.report(s, c.Returned, func() []Line { return r.showReplyCheck(c, r.replyHandlingEnd(c)) },
 				"Server %d gets a reply to %s with term %d, but it stays in term %d.",
-				"服务器 %d 收到的 %s 回复带有任期 %d，它却仍停留在任期 %d。", c.Method, c.Reply().Term.Or(0), s.term)
+				"服务器 %d 收到的 %s 回复带有任期 %d，它却仍停留在任期 %d。", c.Method, c.Reply().Term.Or(0), s.term,
+			).marking(r.markIgnoredTerm(c, true))
 		}
 	},
 }
@@ -157,12 +166,13 @@ var notElected = &rule{
 		case byKeptRole:
 			r.report(s, at, r.blameWrite(s, r.Named.Term, allElements),
 				"Server %d goes from term %d to term %d, and still calls itself leader.",
-				"服务器 %d 从任期 %d 进入任期 %d，却仍自称领导者。", c.previousTerm, c.term)
+				"服务器 %d 从任期 %d 进入任期 %d，却仍自称领导者。", c.previousTerm, c.term,
+			).marking(r.markChange(s, r.Term, allElements))
 		case byMinority:
 			r.report(s, at, func() []Line { return r.showPromotion(s, vote, at) },
 				"Server %d calls itself leader of term %d with the votes of at most %d of %d servers.",
 				"服务器 %d 自称任期 %d 的领导者，但 %[4]d 台服务器中最多只有 %[3]d 台投票给它。",
-				c.term, countVoters(s.possibleVoters[c.term], s), r.Servers)
+				c.term, countVoters(s.possibleVoters[c.term], s), r.Servers).marking(r.markPromotion(s, c.term))
 		}
 	},
 }
@@ -182,7 +192,8 @@ var oldVote = &rule{
 			return r.showReplyCheck(old, min(r.replyHandlingEnd(old), max(promoted, old.Returned)))
 		},
 			"Server %d gets server %d's vote for term %d in term %d. It then leads that term without a majority.",
-			"服务器 %d 在任期 %[4]d 收到服务器 %[2]d 在任期 %[3]d 的投票，随后没有多数票就成了领导者。", old.To, old.term(), c.term)
+			"服务器 %d 在任期 %[4]d 收到服务器 %[2]d 在任期 %[3]d 的投票，随后没有多数票就成了领导者。", old.To, old.term(), c.term,
+		).marking(r.markPromotion(s, c.term))
 	},
 }
 
@@ -197,7 +208,9 @@ var notLeader = &rule{
 			r.report(s, r.now, r.blameRequestTerm(c),
 				"Server %d sends %s with term %d, although it has not won the election of that term.",
 				"服务器 %d 发出了任期为 %[3]d 的 %[2]s，但它并没有赢得该任期的选举。", c.Method, c.term(),
-			).inTerm(c.term()).isHarmless = func() bool { return s.claimedTerms[c.term()] }
+			).marking(r.markRequestField(c, c.request.Term.Name())).inTerm(c.term()).isHarmless = func() bool {
+				return s.claimedTerms[c.term()]
+			}
 		}
 	},
 	onCommand: func(r ruleContext, s *server, c *start) {
@@ -211,6 +224,9 @@ var notLeader = &rule{
 		if r.skipRules || term < c.Term || !r.isUnelected(s, term) || s.claimedTerms[term] {
 			return
 		}
+		if !located && r.mayMisreportTerm(s, c) {
+			return // the server may be a proper leader, which the rule startResult covers
+		}
 
 		lines := func() []Line {
 			return r.showAction(r.findOnServer(c.Returned, func(st *statement) bool {
@@ -219,13 +235,13 @@ var notLeader = &rule{
 		}
 		if located {
 			r.report(s, c.Called, lines, "Server %d accepts a command in term %d, although it has not won that election.",
-				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term)
+				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term).marking(r.markStartResult(c))
 			return
 		}
 		// Without the entry, only Start's result is known. The server may have accepted the command as the leader of an
 		// earlier term, and learned of the new term before Start returned.
 		r.report(s, c.Called, lines,
 			"On server %d, Start returns true and term %d, although the server has not won the election of that term.",
-			"在服务器 %d 上，Start 返回了 true 和任期 %d，但该服务器并没有赢得这个任期的选举。", term)
+			"在服务器 %d 上，Start 返回了 true 和任期 %d，但该服务器并没有赢得这个任期的选举。", term).marking(r.markStartResult(c))
 	},
 }

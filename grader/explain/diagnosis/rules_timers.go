@@ -6,7 +6,11 @@ package diagnosis
 // r.Vote and r.Role are the names of the student's variables, or "" if they are unknown. Values such as r.now and
 // c.Arrived are indexes into the trace, and r.age returns the milliseconds since such an index.
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/explain/place"
+)
 
 // Durations in milliseconds.
 const (
@@ -31,7 +35,7 @@ var timerRestarted = &rule{
 		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !comparison.before.leads {
 			r.report(s, r.now, func() []Line { return r.showAction(reset) },
 				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
-				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.From).isHarmless = never
+				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.From).marking(r.markTimerReset(c)).isHarmless = never
 		}
 	},
 }
@@ -51,7 +55,8 @@ var earlyElection = &rule{
 		if age := r.age(h.Answered); 0 < age && age < shortestTimeout {
 			r.report(s, r.now, r.blameEarlyTimeout(h, c),
 				"Server %d starts an election %d ms after it has answered its leader's %s.",
-				"服务器 %d 回复领导者的 %[3]s 之后仅 %[2]d ms 就发起了选举。", age, h.Method)
+				"服务器 %d 回复领导者的 %[3]s 之后仅 %[2]d ms 就发起了选举。", age, h.Method,
+			).marking(func() *place.Place { return r.placeChange(s.id, r.Term, allElements, c.Sent) })
 		}
 	},
 }
@@ -68,7 +73,7 @@ var leaderStands = &rule{
 			r.report(s, at, r.blameWrite(s, r.Term, allElements),
 				"Server %d leads term %d, and a majority answers it. But it starts an election.",
 				"服务器 %d 是任期 %d 的领导者，多数派也在回复它，它却发起了选举。", old.term,
-			).isHarmless = func() bool {
+			).marking(r.markChange(s, r.Term, allElements)).isHarmless = func() bool {
 				// If the server never asks for votes, it may only have stepped down and kept its old votedFor.
 				return s.firstVoteRequest(old.term+1) == nil || r.isLongAgo(at)
 			}
@@ -121,7 +126,8 @@ var notAsked = &rule{
 		if peer := r.findUnaskedPeer(s, own); peer >= 0 {
 			r.report(s, own.Sent, func() []Line { return r.showBlockingCall(own) },
 				"Server %d asks server %d for its vote in term %d, but it doesn't ask server %d before the term ends.",
-				"服务器 %d 在任期 %[3]d 向服务器 %[2]d 请求了投票，但直到任期结束都没有向服务器 %[4]d 请求。", own.To, own.term(), peer)
+				"服务器 %d 在任期 %[3]d 向服务器 %[2]d 请求了投票，但直到任期结束都没有向服务器 %[4]d 请求。", own.To, own.term(), peer,
+			).marking(func() *place.Place { return place.SendsRPC(r.Trace, own.Sent) })
 		}
 	},
 }
@@ -209,7 +215,8 @@ func (r ruleContext) reportSilence(s *server, peer, limit int) {
 	if r.age(since) >= limit {
 		r.report(s, r.now, r.blameSilence(s, c, since),
 			"Server %d leads term %d, but it has sent nothing to server %d for %d ms.",
-			"服务器 %d 是任期 %d 的领导者，却已有 %[4]d ms 没有向服务器 %[3]d 发送任何消息。", s.term, peer, r.age(since))
+			"服务器 %d 是任期 %d 的领导者，却已有 %[4]d ms 没有向服务器 %[3]d 发送任何消息。", s.term, peer, r.age(since),
+		).marking(r.markSilence(s, c, since))
 	}
 }
 
@@ -227,13 +234,15 @@ var noElection = &rule{
 			if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 {
 				r.report(s, c.Answered, func() []Line { return r.showAction(reset) },
 					"Server %d refuses server %d's %s, but it restarts its timer. It starts no election for %d ms.",
-					"服务器 %d 拒绝了服务器 %d 的 %s，却重置了定时器。它在 %d ms 内没有发起选举。", c.From, c.Method, r.age(s.timeoutStart))
+					"服务器 %d 拒绝了服务器 %d 的 %s，却重置了定时器。它在 %d ms 内没有发起选举。", c.From, c.Method, r.age(s.timeoutStart),
+				).marking(r.markTimerReset(c))
 				return
 			}
 		}
 
 		r.report(s, r.now, func() []Line { return r.showMissedElection(s) },
 			"Server %d has not heard from a current leader for %d ms, but it asks for no votes in a new term.",
-			"服务器 %d 已有 %d ms 没有收到现任领导者的消息，却没有在新任期请求投票。", r.age(s.timeoutStart))
+			"服务器 %d 已有 %d ms 没有收到现任领导者的消息，却没有在新任期请求投票。", r.age(s.timeoutStart),
+		).marking(func() *place.Place { return r.placeMissedElection(s) })
 	},
 }

@@ -7,8 +7,10 @@ package diagnosis
 // source lines.
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -26,7 +28,7 @@ var votesIgnored = &rule{
 			"Server %d has the votes of %d of %d servers in term %d, but it doesn't become leader.",
 			"服务器 %d 在任期 %[4]d 得到了 %[3]d 台服务器中 %[2]d 台的选票，却没有成为领导者。",
 			countVoters(s.certainVoters[c.term()], s), r.Servers, c.term(),
-		).isHarmless = func() bool {
+		).marking(r.markVoteCount(c)).isHarmless = func() bool {
 			// The simulator may briefly pause the goroutine that counts the vote. Don't blame the server if the run or
 			// the term ended before such a pause would be over.
 			later := r.afterPause(c.Returned)
@@ -98,13 +100,39 @@ var voteForOldLog = &rule{
 	title: title{en: "A candidate with an outdated log gets a vote", zh: "日志落后的候选人得到了选票"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if b := r.compareLogs(c); b != nil && b.older && c.Accepted() {
-			r.report(s, r.now, r.blameLogComparison(c), "Server %d votes for server %d, whose log is older.%v",
-				"服务器 %d 投票给了日志更旧的服务器 %d。%v", c.From, b.description).isHarmless = r.harmlessIfUnelected(c)
+			f := r.report(s, r.now, r.blameLogComparison(c), "Server %d votes for server %d, whose log is older.%v",
+				"服务器 %d 投票给了日志更旧的服务器 %d。%v", c.From, b.description)
+			r.explainVoteForOldLog(f, c)
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
-		r.reportText(s, r.now, r.blameLogComparison(w.call), w.What).inTerm(w.call.term()).isHarmless = r.harmlessIfUnelected(w.call)
+		r.explainVoteForOldLog(r.reportText(s, r.now, r.blameLogComparison(w.call), w.What).inTerm(w.call.term()), w.call)
 	},
+}
+
+// explainVoteForOldLog completes the finding f about the vote that request c got. A correct comparison of the logs
+// fails if it gets a wrong value, and then the statement that stored this value is the place.
+func (r *replay) explainVoteForOldLog(f *finding, c *call) {
+	f.isHarmless = r.harmlessIfUnelected(c)
+	own, theirs := r.stateAt(c.To, c.Arrived), r.stateAt(c.From, c.Sent).log
+	last, term, known := r.lastEntry(own)
+	endsWithSnapshot := known && !own.log.Has(last)
+
+	switch {
+	case endsWithSnapshot && r.hasWrongSnapshotTerm(c.To, c.Arrived, term):
+		compares := f.lines
+		f.lines = func() []Line { return append(r.showSnapshotTerm(c.To, c.Arrived, term), compares()...) }
+		f.marking(func() *place.Place { return r.placeSnapshotTerm(c.To, c.Arrived) })
+		f.hint = hintSnapshotTerm
+
+		stored, _ := r.storedSnapshotTerm(c.To, c.Arrived)
+		f.message = f.message.Add(i18n.Sprintf(" It has stored term %d for the last entry of its snapshot.",
+			"它为快照的最后一个条目记下的任期却是 %d。", stored))
+	case theirs.Known && c.namesEntry() && c.index() > theirs.Last():
+		f.marking(r.markRequestField(c, c.request.Index.Name()))
+	default:
+		f.marking(r.markAcceptance(c))
+	}
 }
 
 // voteRefused detects a server that refuses a vote that it should grant.
@@ -122,7 +150,7 @@ var voteRefused = &rule{
 			r.report(s, r.now, func() []Line { return r.showVoteRefusal(c) },
 				"Server %d refuses server %d its vote in term %d, although it has not voted in that term.%v",
 				"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管它在该任期还没有投过票。%[4]v", c.From, c.term(), b.description,
-			).withLink(s.id, c.From).isHarmless = func() bool {
+			).marking(r.markRefusal(c)).withLink(s.id, c.From).isHarmless = func() bool {
 				votesLater := len(s.votes[c.term()]) > 0 && b.after.term == c.term()
 				return votesLater || r.isLongAgo(c.Answered)
 			}
@@ -139,7 +167,10 @@ var voteUnsaved = &rule{
 		lines := func() []Line {
 			return append(r.showUnsaved(s, r.Named.Vote, at), r.showAction(r.findAnswer(w.call))...)
 		}
-		r.reportText(s, at, lines, w.What).inTerm(w.call.term()).isHarmless = func() bool {
+		unsaved := func() *place.Place {
+			return cmp.Or(r.placeRecentChange(s.id, r.Named.Vote, at), r.placeVote(s, w.call))
+		}
+		r.reportText(s, at, lines, w.What).marking(unsaved).inTerm(w.call.term()).isHarmless = func() bool {
 			return !s.crashesBeforeSave(at) || !s.votedTwice(w.call.term())
 		}
 	},
@@ -153,7 +184,8 @@ var voteForgotten = &rule{
 		at := r.now
 		term := s.term
 		lines := func() []Line { return r.showChange(s.id, r.Named.Vote, at) }
-		r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.votedTwice(term) }
+		clears := func() *place.Place { return r.placeRecentChange(s.id, r.Named.Vote, at) }
+		r.reportText(s, at, lines, w.What).marking(clears).isHarmless = func() bool { return !s.votedTwice(term) }
 	},
 }
 
@@ -184,16 +216,19 @@ var secondVote = &rule{
 		to := max(second.Sent, second.Answered)
 		recorded, cleared := r.trackVote(s, first, from, to)
 		f.at = to
+		f.marking(func() *place.Place { return r.placeVote(s, first) }) // the vote that the server failed to keep
 
 		switch {
 		case cleared >= 0 && r.Vote == "":
 			// An empty r.Vote means that the votedFor variable was only guessed from its name. That is enough to
 			// choose source lines, but not to claim in the message that the vote was cleared.
 			f.lines = func() []Line { return append(r.showChange(s.id, v, cleared), r.showChange(s.id, v, to)...) }
+			f.marking(func() *place.Place { return r.placeChange(s.id, v, allElements, to) })
 		case cleared >= 0:
 			f.rule = voteForgotten
 			f.at = cleared
 			f.lines = func() []Line { return r.showChange(s.id, v, cleared) }
+			f.marking(func() *place.Place { return r.placeChange(s.id, v, allElements, cleared) })
 			f.message = i18n.Sprintf("Server %d forgets its vote for server %d in term %d. It then votes for server %d in the same term.",
 				"服务器 %d 忘记了自己在任期 %[3]d 投给服务器 %[2]d 的一票，随后在同一任期又投给了服务器 %[4]d。", s.id, first.From, term, second.From)
 		case r.bootOf(to) > from:
@@ -203,6 +238,8 @@ var secondVote = &rule{
 			f.lines = func() []Line { return r.showChange(s.id, r.Named.Term, from) }
 		case !recorded:
 			f.lines = func() []Line { return r.showAction(r.findAnswer(first)) }
+		default:
+			f.marking(func() *place.Place { return r.placeRecentChange(s.id, v, to) })
 		}
 	},
 }

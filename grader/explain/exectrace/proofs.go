@@ -22,6 +22,11 @@ func (t *Trace) MayBeSkipped(at int) bool {
 		return false
 	}
 
+	// A return statement that seems to be followed by the code below its if statement only shares an instruction with it.
+	if _, returns := s.Node.(*ast.ReturnStmt); returns && s.Parent.next != nil && t.nextInGoroutine(at) == s.Parent.next {
+		return true
+	}
+
 	isPastJoin := func(other *Statement) bool {
 		if other.Function == s.Function {
 			return other.Node.Pos() >= s.Parent.Node.End()
@@ -35,6 +40,16 @@ func (t *Trace) MayBeSkipped(at int) bool {
 		last++
 	}
 	return t.FindInBlock(last, isPastJoin) >= 0
+}
+
+// nextInGoroutine returns the statement that the goroutine at a position runs next, or nil.
+func (t *Trace) nextInGoroutine(at int) *Statement {
+	for next, last := at+1, t.GoroutineAt(at).Last; next <= last; next++ {
+		if m := t.Marks[next]; m.Kind == Ran && m.Goroutine == t.Marks[at].Goroutine {
+			return t.Statement(next)
+		}
+	}
+	return nil
 }
 
 // IsListed reports whether the compiler's line table has s. The trace lists any other statement only together with a

@@ -7,7 +7,7 @@
 //
 //	verb     functions
 //	assigns  [Assigns], [Changes]
-//	sends    [SendsRPC], [SendsOnChannel]
+//	sends    [SendsRPC], [SendsOnChannel], [WaitsToSend]
 //	returns  [Returns]
 //	panics   [Panics]
 //	exits    [Exits]
@@ -173,6 +173,23 @@ func Exits(code *exectrace.Code, stack string, server int, time sim.Time) *Place
 	return stops(code, stack, grader.Place{
 		Verb: grader.Exits, Label: i18n.New("ends the program", "结束程序"), Server: server, Time: time,
 	})
+}
+
+// WaitsToSend returns the student's innermost statement in the stack trace of a goroutine, if that is blocked in a send
+// statement.
+func WaitsToSend(code *exectrace.Code, stack string, server int, time sim.Time) *Place {
+	p := stops(code, stack, grader.Place{Verb: grader.Sends, Server: server, Time: time})
+	if p == nil || !strings.Contains(stack, " [chan send") {
+		return nil
+	}
+	send, ok := code.At(p.stored.File, p.stored.Line).Node.(*ast.SendStmt)
+	if !ok {
+		return nil
+	}
+
+	p.stored.Object = nameOf(send.Chan)
+	p.stored.Label = i18n.Sprintf("waits to send on %s", "等待向 %s 发送", p.stored.Object)
+	return p
 }
 
 // frameLocation matches the file and the line of a frame in a stack trace.

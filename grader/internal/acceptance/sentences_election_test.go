@@ -106,6 +106,15 @@ var electionSentences = []causeSentence{
 			c.requireLastEntry(theirs, index, term)
 			c.requireLastEntry(own, ownIndex, ownTerm)
 		}},
+	{"vote-for-old-log", "Server # votes for server #, whose log is older." + bothLogsEnd +
+		" It has stored term # for the last entry of its snapshot.",
+		func(c *claim, _, candidate, index, term, ownIndex, ownTerm, stored int) {
+			theirs, own := c.logsAt(c.requireVoteReply(candidate, true))
+			c.requireLastEntry(theirs, index, term)
+			c.requireLastEntry(own, ownIndex, stored)
+			c.require(term < ownTerm || (term == ownTerm && index < ownIndex), "the candidate's log is older")
+			c.require(stored != ownTerm, "the stored term is wrong")
+		}},
 	{"vote-for-old-log", "Server # has saved entry # of term #, but it votes for server #, whose log is older.",
 		func(c *claim, server, index, term, candidate int) {
 			reply := c.requireVoteReply(candidate, true)

@@ -58,6 +58,10 @@ var serviceSentences = []causeSentence{
 		})
 		c.require(index != returned, "the indexes differ")
 	}},
+	{"start-result", "On server #, Start returns term #, but NAME is #.", func(c *claim, _, returned int, _ string, term int) {
+		c.requireAcceptedCommand(func(_, answer *runEvent) bool { return int(answer.Term) == returned })
+		c.require(c.currentState().term == term && term != returned, "the server is in that other term")
+	}},
 	{"start-result", "Server # accepts a command, and Start returns index # and term #.", func(c *claim, _, index, term int) {
 		c.requireAcceptedCommand(func(_, answer *runEvent) bool { return int(answer.Index) == index && int(answer.Term) == term })
 	}},

@@ -1,0 +1,181 @@
+package diagnosis
+
+// This file finds the places of the rules about a step that didn't happen. That is the condition that skipped the step,
+// in the code that should have taken it. places.go explains the conventions.
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
+)
+
+// A search returns the last statement that matches a filter in some part of the trace, up to the position `to`.
+type search func(to int, ok filter) int
+
+// onServer searches all goroutines of a server between two positions.
+func (r *replay) onServer(server, from, until int) search {
+	return func(to int, ok filter) int { return r.Last(server, from, min(to, until), ok) }
+}
+
+// inHandler searches the handling of request c.
+func (r *replay) inHandler(c *call) search {
+	return func(to int, ok filter) int { return r.findInHandlerUpTo(c, to, ok) }
+}
+
+// afterReply searches the code with which the sender of c handled the reply.
+func (r *replay) afterReply(c *call) search {
+	end := r.replyHandlingEnd(c)
+	if !r.handlesOwnReply(c, r.findLatest(c.Sent, end)) {
+		return r.onServer(c.From, c.Returned, end)
+	}
+	return func(to int, ok filter) int {
+		if at := r.LastInGoroutine(c.Sent, min(to, end), ok); at > c.Returned {
+			return at
+		}
+		return -1
+	}
+}
+
+// placeSkip returns the last condition in a part of the trace that skipped a step.
+func (r *replay) placeSkip(in search, step place.Step) *place.Place {
+	guards := step.Guards(r.Code)
+	isCandidate := func(s *statement) bool { return guards(s) && !onlyExcludesSelf(s) }
+
+	// A stall repeats itself, so older conditions add nothing.
+	const maxCandidates = 30
+	at := len(r.Marks)
+	for range maxCandidates {
+		if at = in(at-1, isCandidate); at < 0 {
+			break
+		}
+		if p := place.Skips(r.Trace, at, step); p != nil {
+			return p
+		}
+	}
+	return nil
+}
+
+// onlyExcludesSelf reports whether s is a condition such as "peer != rf.me". It skips a step in every correct run.
+func onlyExcludesSelf(s *statement) bool {
+	isOtherField := func(name string) bool { return name[0] == '.' && name != ".me" }
+	return s.Uses("me") && !slices.ContainsFunc(s.Names, isOtherField)
+}
+
+func assignmentTo(v variable) place.Step { return place.Assignment(nameOf(v), nil) }
+
+// placeUpdate is for a variable that didn't get the value that it needs. It returns the assignment that gave it another
+// value, or else the condition that skipped the assignment.
+func (r *replay) placeUpdate(in search, v variable) *place.Place {
+	if at := in(len(r.Marks), r.setting(v)); at >= 0 && !r.MayBeSkipped(at) {
+		return place.Assigns(r.Trace, at, nameOf(v))
+	}
+	return r.placeSkip(in, assignmentTo(v))
+}
+
+// placeRefusal returns the statement that made the handler of c say no.
+func (r *replay) placeRefusal(c *call) *place.Place {
+	field := c.Reply().AnswerName
+	accepts := place.Assignment(field, func(s *statement) bool { return !r.assignsFalse(s, field) })
+	if p := r.placeSkip(r.inHandler(c), accepts); p != nil {
+		return p
+	}
+
+	// Many handlers begin with "reply.Success = false", which decides nothing.
+	at := r.findInHandler(c, r.settingField(field))
+	if at < 0 || (r.Statement(at).Parent == nil && r.assignsFalse(r.Statement(at), field)) {
+		return nil
+	}
+	return place.Assigns(r.Trace, at, field)
+}
+
+func (r *replay) markRefusal(c *call) placeFinder {
+	return func() *place.Place { return r.placeRefusal(c) }
+}
+
+// markIgnoredTerm returns a placeFinder for a server that didn't adopt the term of request c, or of its reply.
+func (r *replay) markIgnoredTerm(c *call, inReply bool) placeFinder {
+	return func() *place.Place {
+		in := r.inHandler(c)
+		if inReply {
+			in = r.afterReply(c)
+		}
+		adopts := func(s *statement) bool { return !r.raisesTerm(s) }
+		return r.placeSkip(in, place.Assignment(nameOf(r.Named.Term), adopts))
+	}
+}
+
+// markHiddenTerm returns a placeFinder for a handler that didn't put its term into the reply to c.
+func (r *replay) markHiddenTerm(c *call) placeFinder {
+	return func() *place.Place { return r.placeUpdate(r.inHandler(c), variable(c.request.Term.Name())) }
+}
+
+// markNextIndex returns a placeFinder for the leader's update of nextIndex after the reply to c.
+func (r *replay) markNextIndex(c *call) placeFinder {
+	return func() *place.Place { return r.placeUpdate(r.afterReply(c), r.Named.Next) }
+}
+
+// leaderValue matches the value of a role variable in a leader, as in "rf.role = Leader" or "rf.isLeader = true".
+var leaderValue = regexp.MustCompile(`(?i)leader|^true$`)
+
+// markVoteCount returns a placeFinder for a candidate that didn't become leader after the reply to c.
+func (r *replay) markVoteCount(c *call) placeFinder {
+	return func() *place.Place {
+		promotes := func(s *statement) bool {
+			return slices.ContainsFunc(exectrace.Names(r.valueFor(s, r.Named.Role)), leaderValue.MatchString)
+		}
+		return r.placeSkip(r.afterReply(c), place.Assignment(nameOf(r.Named.Role), promotes))
+	}
+}
+
+// placeMissedCommit is for a leader that doesn't commit, although the reply to `ack` has completed a majority. `quoted`
+// is the condition that the report quotes, or -1.
+func (r *replay) placeMissedCommit(ack *call, quoted int) *place.Place {
+	commits := assignmentTo(r.Named.Commit)
+	// A later execution may only be about a failed call, so the handling of that very reply comes first.
+	p := r.placeSkip(r.afterReply(ack), commits)
+	if p == nil || r.Statement(p.At()) == r.Statement(quoted) {
+		return cmp.Or(place.Skips(r.Trace, quoted, commits), p)
+	}
+	return p
+}
+
+// placeMissedApply is for a server that doesn't apply the entries that request c marks as committed.
+func (r *replay) placeMissedApply(s *server, c *call) *place.Place {
+	index, commit, applied := committedBy(c), r.Named.Commit, r.Named.Applied
+	switch {
+	case r.lacksCommit(s, c):
+		return r.placeUpdate(r.inHandler(c), commit)
+	case r.Number(s.id, applied, r.now) >= index:
+		return r.placeChange(s.id, applied, allElements, r.now)
+	case commit == "":
+		return nil
+	}
+
+	// Before the commit, the applier was right to skip the send.
+	committed := r.findChange(s.id, commit, allElements, r.now)
+	return r.placeSkip(r.onServer(s.id, committed, r.now), place.ChannelSend(r.isApply))
+}
+
+// markSilence returns a placeFinder for a leader s that has sent nothing to a follower since request c, which may be
+// nil.
+func (r *replay) markSilence(s *server, c *call, since int) placeFinder {
+	at := r.now
+	return func() *place.Place {
+		method := "Raft.AppendEntries"
+		if c != nil && c.isAppend() {
+			method = r.Record(c.Sent).Name
+		}
+		// Right after a heartbeat, a leader is right to wait.
+		overdue := r.Since(r.Time(at) - (r.Time(at)-r.Time(since))/2)
+		return r.placeSkip(r.onServer(s.id, overdue, at), place.RPC(method))
+	}
+}
+
+// placeMissedElection returns the condition that kept s from starting an election when that was overdue.
+func (r *replay) placeMissedElection(s *server) *place.Place {
+	overdue := r.Since((r.Time(s.timeoutStart) + r.End) / 2)
+	return r.placeSkip(r.onServer(s.id, overdue, r.now), place.Assignment(nameOf(r.Named.Term), r.raisesTerm))
+}
