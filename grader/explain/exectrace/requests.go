@@ -149,8 +149,12 @@ func (w *requestTracker) beginHandler(t *Trace, handler, previous int32, id requ
 	}
 }
 
+// IsReply reports whether a RecSend record is for a reply. Such a record stores the kind of message in the field Term.
+// The record may be nil.
+func IsReply(send *sim.Record) bool { return send != nil && sim.MsgKind(send.Term) == sim.MsgReply }
+
 func (w *requestTracker) watchSend(t *Trace, rec *sim.Record, at int) {
-	if sim.MsgKind(rec.Term) != sim.MsgReply {
+	if !IsReply(rec) {
 		if at >= 0 {
 			q := t.addRequest(requestID{number: rec.ID}, rec.Node, rec.Peer, at)
 			q.copies = 1

@@ -301,6 +301,11 @@ func (s *Statement) Receives() bool {
 	return Has(s, func(u *ast.UnaryExpr) bool { return u.Op == token.ARROW })
 }
 
+// Fields returns the fields and methods that the statement mentions. As in s.Names, each begins with a dot.
+func (s *Statement) Fields() []string {
+	return slices.DeleteFunc(slices.Clone(s.Names), func(name string) bool { return name[0] != '.' })
+}
+
 // Uses reports whether the statement mentions one of these fields.
 func (s *Statement) Uses(fields ...string) bool {
 	return slices.ContainsFunc(s.Names, func(n string) bool { return n[0] == '.' && slices.Contains(fields, n[1:]) })

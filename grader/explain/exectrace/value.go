@@ -47,6 +47,9 @@ type Step struct {
 	Name string
 }
 
+// IsEntry reports whether the step selects an element of a list or an entry of a map, and not a field.
+func (s Step) IsEntry() bool { return s.Kind == Index || s.Kind == Key }
+
 // StepKind is the type of a Step.
 type StepKind uint8
 
@@ -77,6 +80,14 @@ func (p Path) String() string {
 	return strings.TrimPrefix(b.String(), ".")
 }
 
+// Last returns the last step of the path. For the empty path, it returns the zero Step, which is of no kind.
+func (p Path) Last() Step {
+	if len(p) == 0 {
+		return Step{}
+	}
+	return p[len(p)-1]
+}
+
 // LastField returns the name of the last field in the path, or "".
 func (p Path) LastField() string {
 	for _, s := range slices.Backward(p) {
@@ -86,6 +97,9 @@ func (p Path) LastField() string {
 	}
 	return ""
 }
+
+// Is reports whether v is of the given kind. v may be nil.
+func (v *Value) Is(kind ValueKind) bool { return v != nil && v.Kind == kind }
 
 // IsScalar reports whether v is a Number, a Bool or a Text. v may be nil.
 func (v *Value) IsScalar() bool { return v != nil && v.Kind <= Text }
@@ -148,7 +162,7 @@ func Compare(before, after *Value, visit func(p Path, before, after *Value) bool
 }
 
 func compare(p Path, before, after *Value, visit func(Path, *Value, *Value) bool) {
-	if before == after || !visit(p, before, after) || (after != nil && after.Kind == Unread) {
+	if before == after || !visit(p, before, after) || after.Is(Unread) {
 		return
 	}
 
@@ -192,7 +206,7 @@ func Differences(before, after *Value) (list []Difference) {
 		if number, text := content(b); number != oldNumber || text != oldText {
 			list = append(list, Difference{slices.Clone(p), a, b})
 		}
-		return a == nil || a.Kind != Unread
+		return !a.Is(Unread)
 	})
 	slices.SortFunc(list, func(a, b Difference) int {
 		return slices.CompareFunc(a.Path, b.Path, func(x, y Step) int { return strings.Compare(x.Name, y.Name) })
