@@ -96,7 +96,8 @@ func (x *explainer) explainUsurper() {
 	eachCall(x.events, x.schema, func(at int, call *schema.Call) {
 		term, known := call.Request().Term.Get()
 		isSuspect := at == call.Sent && call.From == v.Server && x.events[at].t == v.Time
-		if election == nil && isSuspect && known && !call.Request().Kind.AsksForVotes() {
+		claimsTerm := known && !call.Request().Kind.AsksForVotes()
+		if election == nil && isSuspect && claimsTerm {
 			election, sent = x.findCampaign(v.Peer, uint64(term), at), at
 		}
 	})
@@ -105,9 +106,8 @@ func (x *explainer) explainUsurper() {
 		return
 	}
 
-	if led := findLast(x.events[:sent], func(e *event) bool {
-		return e.node == v.Server && e.kind == sim.RecObserve && e.flag
-	}); led >= 0 {
+	led := findLast(x.events[:sent], func(e *event) bool { return e.node == v.Server && e.becomesLeader() })
+	if led >= 0 {
 		x.addRow(led, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(v.Server), x.events[led].term)
 	}
 	x.addCampaign(election)

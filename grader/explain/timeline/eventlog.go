@@ -96,7 +96,9 @@ func (tl *Timeline) focusOnStall(v *check.Violation, m *Messages) (events []even
 	for i, e := range events {
 		matters := e.node == stuck.Client || inGroup(e.node)
 		if e.kind == sim.RecSend {
-			matters = (e.node == stuck.Client && inGroup(e.peer)) || (e.peer == stuck.Client && inGroup(e.node))
+			asksGroup := e.node == stuck.Client && inGroup(e.peer)
+			answersClient := e.peer == stuck.Client && inGroup(e.node)
+			matters = asksGroup || answersClient
 		}
 		if !matters {
 			events[i] = event{t: e.t, node: -1, peer: -1}
@@ -125,7 +127,7 @@ func (tl *Timeline) Since(position int, m *Messages) (rows []grader.TimelineEven
 
 // lastBoot returns the event index of a server's last restart, or -1.
 func lastBoot(events []event, server int) int {
-	return findLast(events, func(e *event) bool { return e.node == server && e.kind == sim.RecBoot && e.incarnation > 1 })
+	return findLast(events, func(e *event) bool { return e.node == server && e.isRestart() })
 }
 
 // unreadSince returns the index of the event in which a server's service stopped reading applyCh, or -1 if the service
@@ -135,7 +137,7 @@ func unreadSince(events []event, server int) int {
 		if e.node != server {
 			return false
 		}
-		pausesOrResumes := e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name))
+		pausesOrResumes := e.isTestRequest(request.Pause) || e.isTestRequest(request.Resume)
 		return e.kind == sim.RecBoot || pausesOrResumes
 	})
 	if at < 0 || !request.Pause.Is(events[at].name) {
@@ -149,11 +151,11 @@ func unreadSince(events []event, server int) int {
 func (e *event) isLogged() bool {
 	switch e.kind {
 	case sim.RecBoot:
-		return e.incarnation > 1
+		return e.isRestart()
 	case sim.RecRequest:
 		return !request.Start.Is(e.name)
 	case sim.RecRespond:
-		return e.leads
+		return e.acceptsCommand()
 	case sim.RecObserve:
 		return e.term > 0 || e.incarnation > 1 // every server begins in term 0
 	case sim.RecApply, sim.RecApplySnapshot, sim.RecCrash, sim.RecFault, sim.RecCut, sim.RecHeal,
@@ -203,7 +205,7 @@ const maxLinks = 12
 func (tl *Timeline) describeLinks(links []*event) i18n.Text {
 	text := tl.describe(links[0])
 	for _, node := range []int{links[0].node, links[0].peer} {
-		isElsewhere := func(e *event) bool { return e.node != node && e.peer != node }
+		isElsewhere := func(e *event) bool { return !e.involves(node) }
 		if len(links) > maxLinks && !slices.ContainsFunc(links, isElsewhere) {
 			return i18n.Sprintf("%v, and %d more links of %s", "%[1]v，以及 %[3]s 的另外 %[2]d 条链路",
 				text, len(links)-1, check.ShortName(node, tl.servers))
@@ -257,7 +259,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 			"Start(%s) 返回索引 %d、任期 %d", formatCommand(e.data), int64(e.index), int64(e.term))
 	case sim.RecObserve:
 		switch {
-		case e.flag: // flag means that the server became leader
+		case e.becomesLeader():
 			return i18n.Sprintf("becomes leader of term %d", "成为任期 %d 的领导者", e.term)
 		case e.index > 0: // index is the term that the server led until now, or 0
 			return i18n.Sprintf("steps down in term %d", "在任期 %d 退位", e.term)
@@ -292,7 +294,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 		return i18n.New("saves its state", "保存状态")
 	case sim.RecSend:
 		text := i18n.Verbatim(e.name)
-		if e.msg == sim.MsgReply {
+		if e.isReply() {
 			text = i18n.Sprintf("%s reply", "%s 的回复", e.name)
 		}
 		if e.flag {

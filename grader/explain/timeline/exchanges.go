@@ -39,7 +39,7 @@ func (x *explainer) allExchanges(from, to int, ok func(call *event) bool) (list 
 			} else if k, ok := replies[e.id]; ok && list[k].heard < 0 {
 				list[k].heard = i
 			}
-		case e.kind == sim.RecSend && e.msg == sim.MsgReply:
+		case e.isReply():
 			if k, ok := requests[e.call]; ok && list[k].arrived >= 0 {
 				replies[e.id] = k
 				if list[k].replied < 0 {
@@ -210,8 +210,8 @@ func (x *explainer) explainStall() {
 		accepted = &x.events[start]
 	}
 
-	// Show the last election of the period. In a RecObserve event, flag means that the node became leader.
-	if won := findLast(x.events, func(e *event) bool { return e.kind == sim.RecObserve && e.flag }); won >= from {
+	// Show the last election of the period.
+	if won := findLast(x.events, (*event).becomesLeader); won >= from {
 		x.addRow(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
 	}
 
@@ -222,7 +222,7 @@ func (x *explainer) explainStall() {
 // addServerCalls shows the RPCs in x.events[from:] that a server sent or received. If the server is -1, it shows the
 // RPCs of all nodes.
 func (x *explainer) addServerCalls(server, from int) {
-	involvesServer := func(e *event) bool { return server < 0 || e.node == server || e.peer == server }
+	involvesServer := func(e *event) bool { return server < 0 || e.involves(server) }
 	list := x.exchanges(from, len(x.events), involvesServer)
 	if len(list) == 0 || findLast(x.events[x.startOfLast(sim.Second):], (*event).isCall) < 0 {
 		x.addSilence()
@@ -257,8 +257,7 @@ func (x *explainer) addSilence() {
 // unapplied on the leader or on that follower, the period's first one is chosen. If Start accepted no command during
 // the period, the last earlier command is checked instead.
 func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
-	accepts := func(e *event) bool { return e.kind == sim.RecRespond && e.leads }
-	start = findLast(x.events, accepts)
+	start = findLast(x.events, (*event).acceptsCommand)
 	behind = -1
 	if start < 0 {
 		return -1, -1
@@ -267,21 +266,22 @@ func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
 	leader := x.events[start].node
 	applied := make([]uint64, len(x.nodes))
 	for i := range x.events {
-		if e := &x.events[i]; e.kind == sim.RecApply || e.kind == sim.RecApplySnapshot {
+		if e := &x.events[i]; e.usesApplyCh() {
 			applied[e.node] = e.index
 		}
 	}
 
 	least := applied[leader]
 	for _, e := range x.events[from:] {
-		if e.kind == sim.RecReceive && e.peer == leader && (behind < 0 || applied[e.node] < applied[behind]) {
+		hearsLeader := e.kind == sim.RecReceive && e.peer == leader
+		if hearsLeader && (behind < 0 || applied[e.node] < applied[behind]) {
 			behind = e.node
 			least = min(least, applied[e.node])
 		}
 	}
 
 	for i := min(from, start); i <= start; i++ {
-		if e := &x.events[i]; accepts(e) && e.node == leader && e.index > least {
+		if e := &x.events[i]; e.acceptsCommand() && e.node == leader && e.index > least {
 			return i, behind
 		}
 	}

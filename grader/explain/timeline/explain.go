@@ -127,17 +127,20 @@ func (x *explainer) addRecentCalls() {
 // keepGroupOf filters out the events of servers that are not in the same Raft group as the given server. These events
 // are replaced by empty events, so that all indexes stay valid.
 func (tl *Timeline) keepGroupOf(server int, events []event) []event {
-	if tl.GroupSize == 0 || server < 0 || server >= tl.servers {
+	if tl.GroupSize == 0 || !tl.isServer(server) {
 		return events
 	}
 	events = slices.Clone(events)
 	for i := range events {
-		if n := events[i].node; n >= 0 && n < tl.servers && n/tl.GroupSize != server/tl.GroupSize {
+		if n := events[i].node; tl.isServer(n) && tl.groupOf(n) != tl.groupOf(server) {
 			events[i] = event{t: events[i].t, node: -1, peer: -1}
 		}
 	}
 	return events
 }
+
+// isServer reports whether a node ID stands for a server, and not for a client or for "none".
+func (tl *Timeline) isServer(node int) bool { return 0 <= node && node < tl.servers }
 
 // An explainer builds the Explanation of one violation.
 type explainer struct {
@@ -186,7 +189,7 @@ func (x *explainer) messageText(e *event) string {
 
 // lastOf returns the index of the violating server's last event of one of the given kinds, or -1.
 func (x *explainer) lastOf(kinds ...sim.RecordKind) int {
-	return findLast(x.events, func(e *event) bool { return e.node == x.violation.Server && slices.Contains(kinds, e.kind) })
+	return lastOn(x.events, x.violation.Server, kinds...)
 }
 
 // node returns the name of a server or client.
@@ -227,7 +230,7 @@ func (x *explainer) addCrashes(server, from, to int) {
 		case e.node != server:
 		case e.kind == sim.RecCrash:
 			x.addRow(i, "%v crashes", "%v 崩溃", x.node(server))
-		case e.kind == sim.RecBoot && e.incarnation > 1:
+		case e.isRestart():
 			x.addRow(i, "%v restarts", "%v 重启", x.node(server))
 		}
 	}
@@ -242,7 +245,7 @@ func (x *explainer) addSend(i int) {
 
 	en := "%v sends %v its %s%s"
 	zh := "%v 向%v 发送 %s%s"
-	if e.msg == sim.MsgReply {
+	if e.isReply() {
 		en = "%v replies to %v's %s%s"
 		zh = "%v 回复%v 的 %s%s"
 	}
@@ -276,7 +279,7 @@ func (x *explainer) addTrigger(i int) {
 	m := x.sendEvent(e.id)
 	switch {
 	case m == nil, x.isHidden(m):
-	case m.msg == sim.MsgReply:
+	case m.isReply():
 		if call := x.sendEvent(m.call); call != nil && e.t-call.t >= oldMessage {
 			x.addRow(k,
 				"%v gets %v's reply to its %s%s, a request that is %s old",
@@ -309,9 +312,7 @@ func (x *explainer) addApply(i int) {
 // addAccepted adds a row for the call of Start that put cmd at the given log index. It uses the last such call in
 // x.events[:end], and returns the call's index in x.events, or -1.
 func (x *explainer) addAccepted(cmd []byte, index uint64, end int) int {
-	i := findLast(x.events[:end], func(e *event) bool {
-		return e.kind == sim.RecRespond && e.leads && e.index == index && string(e.data) == string(cmd)
-	})
+	i := findLast(x.events[:end], func(e *event) bool { return e.acceptsCommand() && e.hasEntry(index, cmd) })
 	if i >= 0 {
 		e := &x.events[i]
 		x.addRow(i,
@@ -377,7 +378,7 @@ func (x *explainer) addElectionWithoutEntry(secondStart, firstStart int) {
 func (x *explainer) findApply(server, start, end int) int {
 	cmd := &x.events[start]
 	return findLast(x.events[:end], func(e *event) bool {
-		return e.node == server && e.kind == sim.RecApply && e.index == cmd.index && string(e.data) == string(cmd.data)
+		return e.isOn(server, sim.RecApply) && e.hasEntry(cmd.index, cmd.data)
 	})
 }
 
@@ -406,7 +407,7 @@ func (x *explainer) explainLostTerm() {
 	for k := range boot {
 		e := &x.events[k]
 		higher := highest < 0 || e.term > x.events[highest].term
-		if e.node == now.node && e.kind == sim.RecObserve && higher {
+		if e.isOn(now.node, sim.RecObserve) && higher {
 			highest = k
 		}
 	}
@@ -417,9 +418,7 @@ func (x *explainer) explainLostTerm() {
 	term := x.events[highest].term
 	x.addTrigger(highest)
 	x.addRow(highest, "%v is in term %d", "%v 处于任期 %d", x.node(now.node), term)
-	sent := slices.IndexFunc(x.events[highest:boot], func(e event) bool {
-		return e.node == now.node && e.kind == sim.RecSend
-	})
+	sent := slices.IndexFunc(x.events[highest:boot], func(e event) bool { return e.isOn(now.node, sim.RecSend) })
 	if sent >= 0 {
 		x.addSend(highest + sent)
 	}
@@ -433,7 +432,7 @@ func (x *explainer) explainDecreasedTerm() {
 	if i < 0 {
 		return
 	}
-	was := findLast(x.events[:i], func(e *event) bool { return e.node == x.violation.Server && e.kind == sim.RecObserve })
+	was := lastOn(x.events[:i], x.violation.Server, sim.RecObserve)
 	if was >= 0 {
 		x.addRow(was, "%v is in term %d", "%v 处于任期 %d", x.node(x.violation.Server), x.events[was].term)
 	}
@@ -451,7 +450,7 @@ func (x *explainer) addLastApplies() {
 
 	n := 0
 	for i := len(x.events) - 1; i > boot && n < 3; i-- {
-		if e := &x.events[i]; e.node == x.violation.Server && (e.kind == sim.RecApply || e.kind == sim.RecApplySnapshot) {
+		if e := &x.events[i]; e.node == x.violation.Server && e.usesApplyCh() {
 			x.addApply(i)
 			n++
 		}
@@ -470,11 +469,11 @@ var usedVariableWarning = regexp.MustCompile(`non-default variable/field (\w+) m
 func (x *explainer) keptOldValue(warning grader.Print) bool {
 	match := usedVariableWarning.FindStringSubmatch(warning.Text)
 	return match != nil && slices.ContainsFunc(x.events, func(e event) bool {
-		if e.kind != sim.RecReceive || e.node != warning.Server || e.t < warning.Time {
+		if !e.isOn(warning.Server, sim.RecReceive) || e.t < warning.Time {
 			return false
 		}
 		reply := x.sendEvent(e.id)
-		return reply != nil && reply.msg == sim.MsgReply && x.messages.omits(reply, match[1])
+		return reply != nil && reply.isReply() && x.messages.omits(reply, match[1])
 	})
 }
 

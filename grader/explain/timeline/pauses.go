@@ -91,7 +91,7 @@ func (tl *Timeline) DescribeFreeze(v *check.Violation) []i18n.Text {
 	}
 
 	freeze, end := events[at], v.Time
-	ends := func(e event) bool { return e.node == freeze.node && (e.kind == sim.RecThaw || e.kind == sim.RecCrash) }
+	ends := func(e event) bool { return e.isOn(freeze.node, sim.RecThaw, sim.RecCrash) }
 	if i := slices.IndexFunc(events[at:], ends); i >= 0 {
 		end = events[at+i].t
 	}

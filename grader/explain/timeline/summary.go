@@ -118,13 +118,13 @@ func (tl *Timeline) Summarize(v *check.Violation, m *Messages) *Summary {
 				known[route] = true
 				s.Routes = append(s.Routes, route)
 			}
-		case e.kind == sim.RecRequest && request.Start.Is(e.name):
+		case e.isTestRequest(request.Start):
 			s.Started = true
 		case e.kind == sim.RecApply:
 			s.Applied = true
-		case e.kind == sim.RecCut, e.kind == sim.RecCrash, e.kind == sim.RecFreeze:
+		case e.isolatesNode(), e.kind == sim.RecFreeze:
 			s.Faults = true
-		case e.kind == sim.RecBoot && e.incarnation > 1 && e.node < tl.servers:
+		case e.isRestart() && e.node < tl.servers:
 			s.Restarted = true
 		}
 	}
@@ -149,7 +149,7 @@ func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Op
 				current[k].finish(e, i)
 				open[e.node] = slices.Delete(current, k, k+1)
 			}
-		case e.kind == sim.RecCut, e.kind == sim.RecCrash:
+		case e.isolatesNode():
 			for _, o := range current {
 				o.Interrupted = true
 			}
@@ -219,11 +219,11 @@ func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
 
 	for i := range events {
 		switch e := &events[i]; {
-		case e.kind == sim.RecRespond && e.leads:
+		case e.acceptsCommand():
 			accepted[e.index] = i
 		case e.kind == sim.RecReceive:
 			heard[e.node] = i
-		case e.kind == sim.RecApply || e.kind == sim.RecApplySnapshot:
+		case e.usesApplyCh():
 			applied[e.node] = e.index
 			if e.index >= missed[e.node] {
 				missed[e.node] = 0
@@ -237,7 +237,7 @@ func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
 					missed[server] = applied[e.node]
 				}
 			}
-		case e.kind == sim.RecCut || e.kind == sim.RecCrash:
+		case e.isolatesNode():
 			isolated[e.node] = true
 		}
 	}

@@ -102,14 +102,6 @@ type event struct {
 	flag bool
 }
 
-// isCall reports whether the event sends a request.
-func (e *event) isCall() bool { return e.kind == sim.RecSend && e.msg == sim.MsgCall }
-
-// showsLeader reports whether the event proves that the node considers itself leader of e.term.
-func (e *event) showsLeader() bool {
-	return (e.kind == sim.RecObserve && e.flag) || (e.kind == sim.RecRespond && e.leads)
-}
-
 // maxEvents limits the memory that a run takes. When it is reached, the older half of the events
 // is dropped. No test of the built-in labs reaches it.
 const maxEvents = 400_000
@@ -275,9 +267,7 @@ func (tl *Timeline) IsSnapshotSize(size int) bool {
 
 // Ended reports whether a server's program terminated, for example with a panic, since it was last started.
 func (tl *Timeline) Ended(server int) bool {
-	at := findLast(tl.events, func(e *event) bool {
-		return e.node == server && (e.kind == sim.RecBoot || e.kind == sim.RecFault)
-	})
+	at := lastOn(tl.events, server, sim.RecBoot, sim.RecFault)
 	return at >= 0 && tl.events[at].kind == sim.RecFault
 }
 
@@ -317,6 +307,11 @@ func findLast(events []event, ok func(*event) bool) int {
 		}
 	}
 	return -1
+}
+
+// lastOn returns the index of a node's last event of one of the given kinds, or -1.
+func lastOn(events []event, node int, kinds ...sim.RecordKind) int {
+	return findLast(events, func(e *event) bool { return e.isOn(node, kinds...) })
 }
 
 // formatCommand returns a short form of a command.

@@ -190,7 +190,9 @@ func (x *explainer) checkSlowOperations() {
 		n++
 	}
 
-	if x.OnReference || timers <= n/2 || idle < total/2 {
+	// The reference Raft isn't the student's code, so its timers are not the student's mistake.
+	mostlyAwaitsTimer := timers > n/2 && idle >= total/2
+	if x.OnReference || !mostlyAwaitsTimer {
 		return
 	}
 	x.conclude(method, adviceLateSend,
@@ -264,7 +266,7 @@ func (x *explainer) explainTrafficBudget() {
 	// If most calls failed, the server probably retries them in a loop.
 	failed := 0
 	for _, e := range x.events[x.startOfLast(period):] {
-		if e.kind == sim.RecCallFailed && e.node == x.violation.Server {
+		if e.isOn(x.violation.Server, sim.RecCallFailed) {
 			failed++
 		}
 	}
