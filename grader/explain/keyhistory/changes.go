@@ -40,9 +40,11 @@ func (c *change) repeats(other *change) bool {
 	for _, v := range slices.Concat(sorted(c.delta), sorted(other.delta)) {
 		mine, inMine := c.delta[v]
 		theirs, inTheirs := other.delta[v]
+		startsAlike := v.byOthers || equal(mine[0], theirs[0])
+		endsAlike := equal(mine[1], theirs[1])
 		switch {
 		case inMine != inTheirs && v.byOthers:
-		case inMine && inTheirs && equal(mine[1], theirs[1]) && (v.byOthers || equal(mine[0], theirs[0])):
+		case inMine && inTheirs && startsAlike && endsAlike:
 			shared = true
 		default:
 			return false
@@ -72,7 +74,7 @@ func (c *change) onlyConfig() bool {
 func (s *scope) changesOn(server int) (list []*change) {
 	byTurn := map[*turn]*change{}
 	for _, v := range s.versions[server] {
-		if v.turn == nil || v.turn.restores() || (!v.turn.ofApplier && s.followsDecode(v)) {
+		if v.turn == nil || s.isRestored(v) {
 			continue
 		}
 
@@ -96,6 +98,11 @@ func (s *scope) changesOn(server int) (list []*change) {
 		maps.DeleteFunc(c.delta, func(_ *variable, values [2]*exectrace.Value) bool { return equal(values[0], values[1]) })
 		return len(c.delta) == 0
 	})
+}
+
+// isRestored reports whether a running server made a version by restoring a snapshot, in any goroutine.
+func (s *scope) isRestored(v *version) bool {
+	return v.turn.restores() || (!v.turn.ofApplier && s.followsDecode(v))
 }
 
 // followsDecode reports whether a goroutine other than the applier made a version by restoring a snapshot.

@@ -22,7 +22,7 @@ func (c *restoreChecker) checkEncodedFields(r *restore) *finding {
 	made, to := r.snapshot, c.findRestoreEnd(r)
 	encode := c.Last(made.server, c.lifeAt(made.server, made.at).begin, made.at, encodes)
 	// If another goroutine saves the bytes, they may be those of an earlier encoding.
-	if to < 0 || encode < 0 || c.Marks[encode].Goroutine != c.Marks[made.at].Goroutine {
+	if to < 0 || !c.inSameGoroutine(encode, made.at) {
 		return nil
 	}
 
@@ -49,14 +49,15 @@ func (c *restoreChecker) checkEncodedFields(r *restore) *finding {
 	return f
 }
 
+// inSameGoroutine reports whether the goroutine that runs at `at` also ran at an earlier position, which may be -1.
+func (r *run) inSameGoroutine(earlier, at int) bool {
+	return earlier >= 0 && r.Marks[earlier].Goroutine == r.Marks[at].Goroutine
+}
+
 // findRestoreEnd returns the position at which a server has restored r's snapshot and applied nothing else, or -1.
 func (c *restoreChecker) findRestoreEnd(r *restore) int {
 	life, data := c.lifeAt(r.server, r.begin), string(c.Record(r.snapshot.at).More)
-	end := -1
-	if first := c.versionsIn(r.server, r.begin, r.end); r.atBoot && len(first) > 0 && c.Last(r.server, r.begin, first[0].at, decodes) >= 0 {
-		end = first[0].at
-	}
-
+	end := c.findBootRestore(r)
 	for _, d := range c.Log.Deliveries {
 		switch {
 		case d.Server != r.server || d.At < life.begin || d.At >= life.end:
@@ -79,7 +80,8 @@ func (c *restoreChecker) findRestoreEnd(r *restore) int {
 // isAhead reports whether a server has got later entries before the delivery of a snapshot.
 func (r *run) isAhead(snapshot *exectrace.Delivery) bool {
 	return slices.ContainsFunc(r.Log.Deliveries, func(d *exectrace.Delivery) bool {
-		return d.Server == snapshot.Server && d.Goroutine == snapshot.Goroutine && d.At < snapshot.At && d.Index > snapshot.Index
+		sameReceiver := d.Server == snapshot.Server && d.Goroutine == snapshot.Goroutine
+		return sameReceiver && d.At < snapshot.At && d.Index > snapshot.Index
 	})
 }
 
@@ -90,7 +92,7 @@ func (r *run) encodedFields(at int) (fields []string) {
 	isCurrent := func(copies *statement) bool {
 		server := int(r.Marks[at].Server)
 		ran := r.Last(server, 0, at, func(s *statement) bool { return s == copies })
-		return ran >= 0 && r.Marks[ran].Goroutine == r.Marks[at].Goroutine && r.wholeStateAt(server, ran) == r.wholeStateAt(server, at)
+		return r.inSameGoroutine(ran, at) && r.wholeStateAt(server, ran) == r.wholeStateAt(server, at)
 	}
 
 	var visit func(e ast.Expr, s *statement)
@@ -114,7 +116,8 @@ func (r *run) encodedFields(at int) (fields []string) {
 			}
 			for _, earlier := range r.Statements {
 				loop, ok := earlier.Node.(*ast.RangeStmt)
-				if ok && earlier.Function == s.Function && loop.End() < e.Pos() && copiesAll(loop, e.Name) && isCurrent(earlier) {
+				isLoopAbove := ok && earlier.Function == s.Function && loop.End() < e.Pos()
+				if isLoopAbove && copiesAll(loop, e.Name) && isCurrent(earlier) {
 					visit(loop.X, earlier)
 				}
 			}
@@ -158,7 +161,7 @@ func copiesAll(loop *ast.RangeStmt, target string) bool {
 func (c *restoreChecker) mustRestore(p exectrace.Path, original *exectrace.Value) bool {
 	inContainer := false
 	for i, step := range p {
-		if step.Kind != exectrace.Index && step.Kind != exectrace.Key {
+		if !step.IsEntry() {
 			continue
 		}
 		inContainer = true
@@ -204,7 +207,7 @@ func (r *run) localPatterns() map[string]bool {
 
 // isOtherShard reports whether the last step of p selects a shard other than the scope's.
 func (s *scope) isOtherShard(p exectrace.Path) bool {
-	last := p[len(p)-1]
+	last := p.Last()
 	byShard := s.shardIndexes[patternOf(p)] || strings.HasSuffix(patternOf(p), ".Shards[]")
 	return last.Kind == exectrace.Index && byShard && last.Name != strconv.Itoa(s.shard)
 }

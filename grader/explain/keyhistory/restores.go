@@ -64,8 +64,8 @@ func (s *scope) readFields() map[string]bool {
 		if st.Prints() {
 			continue
 		}
-		for _, name := range st.Names {
-			if name[0] == '.' && (st.Assigns(name) == nil || slices.Contains(exectrace.Names(st.Assigns(name)), name)) {
+		for _, name := range st.Fields() {
+			if value := st.Assigns(name); value == nil || slices.Contains(exectrace.Names(value), name) {
 				_, counts := st.Node.(*ast.IncDecStmt)
 				read[name[1:]] = read[name[1:]] || !counts
 			}
@@ -80,7 +80,9 @@ func (s *scope) readFields() map[string]bool {
 func (s *scope) replicatedVariables(read map[string]bool) map[*variable]bool {
 	replicated := map[*variable]bool{}
 	for _, v := range s.variables {
-		replicated[v] = v.byApplier && !v.byOthers && read[v.path.LastField()] && !v.isPiece() && !s.isUnread(v)
+		onlyByApplier := v.byApplier && !v.byOthers
+		isComparable := !v.isPiece() && !s.isUnread(v)
+		replicated[v] = onlyByApplier && read[v.path.LastField()] && isComparable
 	}
 	return replicated
 }
@@ -199,7 +201,8 @@ func (c *restoreChecker) matches(st state, made *snapshot, at int) bool {
 func (c *restoreChecker) differences(then, now state, at int) (list []*variable) {
 	for v, saved := range c.saved {
 		same := equal(then[v], now[v]) || (isZero(then[v]) && isZero(now[v]))
-		if saved && !same && !(v.ofKey && now[v] == nil && c.mayDropKey(then, now, at)) {
+		lacksKey := v.ofKey && now[v] == nil
+		if saved && !same && !(lacksKey && c.mayDropKey(then, now, at)) {
 			list = append(list, v)
 		}
 	}
@@ -221,16 +224,34 @@ func (c *restoreChecker) mayDropKey(then, now state, at int) bool {
 	return false
 }
 
+// findBootEnd returns the position of the first state of a server that restarts from r's snapshot. It returns -1 if the
+// server gets the snapshot while it is running, or if it never finishes starting.
+func (c *restoreChecker) findBootEnd(r *restore) int {
+	if versions := c.versionsIn(r.server, r.begin, r.end); r.atBoot && len(versions) > 0 {
+		return versions[0].at
+	}
+	return -1
+}
+
+// findBootRestore is like findBootEnd, but also returns -1 if the server decodes nothing while it starts. A service may
+// wait for the snapshot on applyCh instead.
+func (c *restoreChecker) findBootRestore(r *restore) int {
+	end := c.findBootEnd(r)
+	if c.Last(r.server, r.begin, end, decodes) < 0 {
+		return -1
+	}
+	return end
+}
+
 // findRestoringCode returns the part of the execution trace in which the server decodes the snapshot.
 func (c *restoreChecker) findRestoringCode(r *restore) (from, to int, ok bool) {
-	if first := c.versionsIn(r.server, r.begin, r.end); r.atBoot && len(first) > 0 {
-		if c.Last(r.server, r.begin, first[0].at, decodes) >= 0 {
-			return r.begin, first[0].at, true
-		}
+	if end := c.findBootRestore(r); end >= 0 {
+		return r.begin, end, true
 	}
 	for _, t := range c.entries[r.server] {
 		// With CondInstallSnapshot, Raft saves the snapshot in the middle of the turn that restores it.
-		if t.restores() && t.finished && r.begin <= t.end && t.end < r.end {
+		endsInPeriod := r.begin <= t.end && t.end < r.end
+		if t.restores() && t.finished && endsInPeriod {
 			return t.begin, t.end, true
 		}
 	}
@@ -245,7 +266,8 @@ func (c *restoreChecker) goesOnWithout(r *restore) bool {
 		now := c.Time(t.begin)
 		delivered := now > c.Time(r.begin)+maxDelivery && !c.WasFrozen(r.server, now-maxDelivery, now)
 		inTime := r.begin < t.begin && t.end < r.end && (r.atBoot || delivered)
-		return inTime && t.hasCommand && t.finished && c.Last(r.server, r.begin, t.end, decodes) < 0
+		appliesCommand := t.hasCommand && t.finished
+		return inTime && appliesCommand && c.Last(r.server, r.begin, t.end, decodes) < 0
 	})
 }
 
@@ -254,8 +276,8 @@ func (c *restoreChecker) describeMissing(r *restore) *finding {
 	code := c.Last(r.server, r.begin, r.end, func(s *exectrace.Statement) bool {
 		return s.Uses("SnapshotValid", "CommandValid")
 	})
-	if first := c.versionsIn(r.server, r.begin, r.end); r.atBoot && len(first) > 0 {
-		at = first[0].at
+	if started := c.findBootEnd(r); started >= 0 {
+		at = started
 		code = c.Last(r.server, r.begin, at, func(s *exectrace.Statement) bool { return s.Call("Make") != nil })
 	}
 
@@ -286,10 +308,10 @@ func (r *run) findOverwrite(m *Mistake) int {
 	}
 
 	restore := r.Statement(m.Code[0])
+	fields := restore.Fields()
 	return r.Last(m.Node, m.Code[0], m.At, func(s *statement) bool {
-		return s.Function != restore.Function && slices.ContainsFunc(restore.Names, func(name string) bool {
-			return name[0] == '.' && assignsEmpty(s, name)
-		})
+		empties := func(field string) bool { return assignsEmpty(s, field) }
+		return s.Function != restore.Function && slices.ContainsFunc(fields, empties)
 	})
 }
 
@@ -366,8 +388,8 @@ func (c *restoreChecker) describe(r *restore, at int, kind MistakeKind) (f *find
 			"服务器 %d 从服务器 %d 在 %s 生成的快照重启", r.server, made.server, seconds(c.Time(made.at)))
 	}
 	f = &finding{kind: kind, row: &row{at: r.begin, node: r.server, who: c.nameOf(r.server), what: what}}
-	if first := c.versionsIn(r.server, r.begin, r.end); r.atBoot && len(first) > 0 {
-		f.row.at = first[0].at // after the row for the group's restart
+	if started := c.findBootEnd(r); started >= 0 {
+		f.row.at = started // after the row for the group's restart
 	}
 	f.row.details = c.formatRestore(then, now, wrong)
 	for _, v := range wrong {

@@ -24,9 +24,7 @@ func (s *scope) describeLargeSnapshot() (h *grader.KeyHistory) {
 		keys[o.key] = o.hasKey
 	}
 	for at := range s.Marks {
-		// A client gets another ID with each restart, and with the requests "new clerk" and "use clerk".
-		rec := s.Record(at)
-		if rec != nil && s.groupOf(rec.Node) < 0 && (rec.Kind == sim.RecBoot || strings.HasSuffix(rec.Name, " clerk")) {
+		if rec := s.Record(at); rec != nil && s.changesClientID(rec) {
 			clients++
 		}
 	}
@@ -42,7 +40,7 @@ func (s *scope) describeLargeSnapshot() (h *grader.KeyHistory) {
 	for server := range s.failure.Servers {
 		saved := s.saved[server]
 		exectrace.Compare(nil, s.wholeStateAt(server, len(s.Marks)), func(p exectrace.Path, _, v *exectrace.Value) bool {
-			isValue := len(p) > 0 && p[len(p)-1].Kind == exectrace.Key && keys[p[len(p)-1].Name] // it may be a list of Appends
+			isValue := p.Last().Kind == exectrace.Key && keys[p.Last().Name] // it may be a list of Appends
 			if isValue || v.MinEntries() <= most || len(saved.More) <= len(saved.Data) {
 				return !isValue
 			}
@@ -62,6 +60,12 @@ func (s *scope) describeLargeSnapshot() (h *grader.KeyHistory) {
 		})
 	}
 	return h
+}
+
+// changesClientID reports whether a client gets another ID. That happens with each start, and with the requests
+// "new clerk" and "use clerk".
+func (r *run) changesClientID(rec *sim.Record) bool {
+	return r.groupOf(rec.Node) < 0 && (rec.Kind == sim.RecBoot || strings.HasSuffix(rec.Name, " clerk"))
 }
 
 // describeGrowth names the map, list or text that grows most often, if that is far more often than there are keys.
@@ -125,18 +129,16 @@ func (r *run) findLeftover() (largest *leftover) {
 
 	config := r.newestConfig()
 	for server := r.groupSize(); server < r.failure.Servers && config != nil; server++ {
-		isForeign := func(o *operation) bool {
-			return config.OwnerOf(config.ShardOf(o.key)) != r.groupNumber(r.groupOf(server))
+		isOwn := func(o *operation) bool {
+			return config.OwnerOf(config.ShardOf(o.key)) == r.groupNumber(r.groupOf(server))
 		}
 		byVariable := map[string]leftover{}
 		exectrace.Compare(nil, r.wholeStateAt(server, len(r.Marks)), func(p exectrace.Path, _, v *exectrace.Value) bool {
 			writers := slices.DeleteFunc(slices.Clone(r.operations), func(o *operation) bool {
-				// Several keys may have the same value, so a key in the path has the last word.
-				otherKey := func(s exectrace.Step) bool { return s.Kind == exectrace.Key && s.Name != o.key }
-				return v == nil || len(o.value) < minValueLength || !strings.Contains(v.Text, o.value) || slices.ContainsFunc(p, otherKey)
+				return !o.isStoredIn(p, v)
 			})
-			if len(writers) > 0 && !slices.ContainsFunc(writers, func(o *operation) bool { return !isForeign(o) }) &&
-				strings.Contains(string(r.saved[server].More), writers[0].value) {
+			isForeign := len(writers) > 0 && !slices.ContainsFunc(writers, isOwn)
+			if isForeign && strings.Contains(string(r.saved[server].More), writers[0].value) {
 				byVariable[patternOf(p)] = leftover{server, byVariable[patternOf(p)].bytes + len(v.Text), writers[0].key, p.String()}
 			}
 			return true
@@ -150,6 +152,14 @@ func (r *run) findLeftover() (largest *leftover) {
 		}
 	}
 	return largest
+}
+
+// isStoredIn reports whether the operation's value is part of v, which is at the path p and may be nil. A short value
+// could match by chance. Several keys may have the same value, so a key in the path has the last word.
+func (o *operation) isStoredIn(p exectrace.Path, v *exectrace.Value) bool {
+	otherKey := func(s exectrace.Step) bool { return s.Kind == exectrace.Key && s.Name != o.key }
+	hasValue := v != nil && len(o.value) >= minValueLength && strings.Contains(v.Text, o.value)
+	return hasValue && !slices.ContainsFunc(p, otherKey)
 }
 
 // describeLeftover picks the last request about the shard to the group that keeps it, or else that group's last change.

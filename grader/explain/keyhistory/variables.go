@@ -71,26 +71,38 @@ func (s *scope) followFailure() bool {
 			s.key, s.hasKey = s.leftover.key, true
 		}
 	}
-	switch {
-	case s.isSharded() && s.layout == nil:
+
+	found := s.hasKey
+	if s.isSharded() {
+		found = s.followShard()
+	}
+	if !found {
 		return false
-	case s.hasKey && s.isSharded():
-		s.shard = s.layout.ShardOf(s.key)
+	}
+
+	s.followVariables()
+	if s.fields == nil { // the key is never stored
+		s.fields = slices.Sorted(maps.Keys(s.fieldsIndexedBy(keyName)))
+	}
+	return true
+}
+
+// followShard chooses the shard of a sharded service that the failure is about, and finds out where the servers store
+// their shards. It reports whether there is such a shard.
+func (s *scope) followShard() bool {
+	switch {
+	case s.layout == nil: // only a configuration tells which shard a key belongs to
+		return false
 	case s.hasKey:
-	case s.isSharded() && s.layout.Since2025 && s.failed != nil:
+		s.shard = s.layout.ShardOf(s.key)
+	case s.layout.Since2025 && s.failed != nil:
 		s.followLastMove()
 	default:
 		return false
 	}
 
-	if s.isSharded() {
-		s.findShardIndexes()
-		s.findConfig()
-	}
-	s.followVariables()
-	if s.fields == nil { // the key is never stored
-		s.fields = slices.Sorted(maps.Keys(s.fieldsIndexedBy(keyName)))
-	}
+	s.findShardIndexes()
+	s.findConfig()
 	return true
 }
 
@@ -140,10 +152,8 @@ func patternOf(p exectrace.Path) string {
 
 // isConfig reports whether v has the type that the lab defines for a configuration.
 func isConfig(v *exectrace.Value) bool {
-	if v == nil || v.Kind != exectrace.Struct || !v.Field("Num").IsScalar() || v.Field("Groups") == nil {
-		return false
-	}
-	return v.Field("Shards") != nil && v.Field("Shards").Kind == exectrace.List
+	return v.Is(exectrace.Struct) &&
+		v.Field("Num").IsScalar() && v.Field("Groups") != nil && v.Field("Shards").Is(exectrace.List)
 }
 
 // findShardIndexes finds the lists and maps that are indexed by shard. The keys that are stored below an index prove or
@@ -161,10 +171,8 @@ func (s *scope) findShardIndexes() {
 		if v == nil || len(p) == 0 || isConfig(v) {
 			return len(p) == 0
 		}
-		last := p[len(p)-1]
-		perShard := v.Kind == exectrace.List && len(v.Parts) == len(s.layout.Groups) && !isConfig(v.Parts[0].Value)
-		namedMap := v.Kind == exectrace.Map && named[last.Name]
-		if last.Kind == exectrace.Field && (namedMap || (perShard && s.isArray(p, named))) {
+		last := p.Last()
+		if last.Kind == exectrace.Field && s.looksIndexedByShard(p, v, named) {
 			likely[patternOf(p)+"[]"] = true
 		}
 		if last.Kind != exectrace.Key || !keys[last.Name] {
@@ -188,6 +196,18 @@ func (s *scope) findShardIndexes() {
 
 	s.shardIndexes = likely
 	maps.Copy(s.shardIndexes, proven)
+}
+
+// looksIndexedByShard reports whether the field at p, which has the value v, is a list with one element per shard, or
+// one of the `named` maps, whose index the code calls a shard. A list of configurations has that length only by chance.
+func (s *scope) looksIndexedByShard(p exectrace.Path, v *exectrace.Value, named map[string]bool) bool {
+	switch v.Kind {
+	case exectrace.Map:
+		return named[p.Last().Name]
+	case exectrace.List:
+		return len(v.Parts) == len(s.layout.Groups) && !isConfig(v.Parts[0].Value) && s.isArray(p, named)
+	}
+	return false
 }
 
 // isArray reports whether the list at p has a fixed length. A slice that grows has one element per shard only by chance.
@@ -239,7 +259,7 @@ func (s *scope) findConfig() {
 		}
 		exectrace.Compare(st.Previous, st.Value, func(p exectrace.Path, before, after *exectrace.Value) bool {
 			if !isConfig(after) {
-				return len(p) == 0 || p[len(p)-1].Kind == exectrace.Field || p[len(p)-1].Kind == exectrace.Embedded
+				return !p.Last().IsEntry() // a list or map holds several configurations, not the current one
 			}
 			a := arrival{s.groupOf(st.Server), after.Field("Num").Number, s.turnOf[st.At].ofApplier}
 			if !seen[a] && a.number > 0 && !futureName.MatchString(p.LastField()) {
@@ -317,13 +337,17 @@ func (s *scope) compare(from, to *exectrace.Value, set func(*variable, *exectrac
 		}
 
 		ofKey, ofShard, elsewhere := s.locate(p)
-		if !elsewhere && after != nil && after.Kind == exectrace.Unread {
+		if elsewhere {
+			return false
+		}
+		if after.Is(exectrace.Unread) {
 			s.unread[p.String()] = true
 		}
-		if elsewhere || (!ofKey && !ofShard) {
-			return !elsewhere
+		if !ofKey && !ofShard {
+			return true // the key or the shard may be further down
 		}
-		isEntry := p[len(p)-1].Kind == exectrace.Index || p[len(p)-1].Kind == exectrace.Key
+
+		isEntry := p.Last().IsEntry()
 		switch {
 		case before.IsScalar() || after.IsScalar():
 			if !equal(before, after) {
@@ -407,6 +431,7 @@ func fieldsOf(p exectrace.Path) (fields []string) {
 	return fields
 }
 
+// equal reports whether two values of a variable are the same. Either may be nil, which equals only nil.
 func equal(a, b *exectrace.Value) bool {
 	return a == b || (a != nil && b != nil && a.Kind == b.Kind && a.Number == b.Number && a.Text == b.Text)
 }
