@@ -46,11 +46,8 @@ func FindConstants(code *exectrace.Code) Constants {
 	}
 
 	for _, s := range code.Statements {
-		for _, name := range s.Names {
-			// In s.Names, fields start with a dot, as in ".role".
-			if name[0] == '.' {
-				link(name[1:], s.Assigns(name))
-			}
+		for _, field := range s.Fields() {
+			link(field[1:], s.Assigns(field)) // without the dot of ".role"
 		}
 		s.Inspect(func(n ast.Node) {
 			if e, ok := n.(*ast.BinaryExpr); ok && (e.Op == token.EQL || e.Op == token.NEQ) {

@@ -76,13 +76,15 @@ func (r *reader) rivalsRaft(g *group) bool {
 // findRPCStart returns the position of the last statement with which seg starts an RPC, or -1. If a new goroutine sends
 // the RPC at once, that is the go statement in its parent.
 func (r *reader) findRPCStart(seg *segment) int {
-	sends := func(s *exectrace.Statement) bool { return sendsRPC(s) || callsAny(s, r.senders()) }
-	endsInCall := seg.sentMessage != nil && !isReply(seg.sentMessage) && !seg.isFirst
+	endsInCall := seg.sentMessage != nil && !exectrace.IsReply(seg.sentMessage) && !seg.isFirst
 	for _, at := range slices.Backward(seg.positions) {
 		s := r.Statement(at)
-		sendsInside := func(inner *exectrace.Statement) bool { return contains(s.Node, inner) && sends(inner) }
+		sendsInside := func(inner *exectrace.Statement) bool {
+			return contains(s.Node, inner) && leadsToRPC(inner, r.senders())
+		}
 		startsSender := is[*ast.GoStmt](s) && slices.ContainsFunc(r.Statements, sendsInside)
-		if (endsInCall && sendsRPC(s)) || startsSender || (r.InService && s.Call("Start") != nil) {
+		callsRaft := r.InService && s.Call("Start") != nil
+		if (endsInCall && sendsRPC(s)) || startsSender || callsRaft {
 			return at
 		}
 	}

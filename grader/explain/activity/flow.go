@@ -49,9 +49,7 @@ func (r *reader) cutAfter(seg *segment, end int, stack []*exectrace.Statement) {
 		if s == stack[0] {
 			return at != end
 		}
-		return at > end || slices.ContainsFunc(stack, func(stuck *exectrace.Statement) bool {
-			return s.Function == stuck.Function && s.Node.Pos() > stuck.Node.Pos()
-		})
+		return at > end || slices.ContainsFunc(stack, func(stuck *exectrace.Statement) bool { return isBelow(s, stuck) })
 	})
 }
 
@@ -64,7 +62,8 @@ func (r *reader) callStack(seg *segment, at int) []*exectrace.Statement {
 		// The trace can list an inlined function before the statement that calls it.
 		var caller *exectrace.Statement
 		for _, p := range seg.positions {
-			if s := r.Statement(p); (p < at || caller == nil) && s.Call(callee.Name.Name) != nil && !isOnStack(s, stack) {
+			isBetter := p < at || caller == nil
+			if s := r.Statement(p); isBetter && s.Call(callee.Name.Name) != nil && !isOnStack(s, stack) {
 				caller = s
 			}
 		}
@@ -84,10 +83,13 @@ func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt, stack []
 	previousAt, loopsFrom := 0, 0 // the head of an inner loop may run just before a pass's first statement
 	for _, p := range seg.positions {
 		s := r.Statement(p)
-		if exectrace.IsLoop(s.Node) && s.Node.End() == body.End() {
+		if isLoop(s) && s.Node.End() == body.End() {
 			previous = nil // the body may have only one statement
 		}
-		if !contains(body, s) || r.importance[s] == hidden || s == seg.waitedAt || exectrace.IsLoop(s.Node) {
+		// The trace can list a hidden statement that didn't run. It also repeats the head of an inner loop, and the
+		// statement in which the goroutine has waited. So none of them shows that a pass begins.
+		isUnreliable := r.importance[s] == hidden || s == seg.waitedAt || isLoop(s)
+		if !contains(body, s) || isUnreliable {
 			continue
 		}
 		switch {
@@ -110,7 +112,8 @@ func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt, stack []
 		if isOnStack(s, stack) {
 			inBody = contains(body, s)
 		}
-		inPass := p < to && (p >= from || (p >= loopsFrom && exectrace.IsLoop(s.Node) && contains(body, s)))
+		isEarlyLoopHead := p >= loopsFrom && isLoop(s) && contains(body, s)
+		inPass := p < to && (p >= from || isEarlyLoopHead)
 		if inPass || !inBody {
 			kept = append(kept, p)
 		}
@@ -130,17 +133,20 @@ func contains(n ast.Node, s *exectrace.Statement) bool {
 // ranInBranch reports whether a row's statement, which the trace may list without cause, certainly ran.
 func (r *reader) ranInBranch(seg *segment, row row) bool {
 	s := row.statement
-	if IsBoilerplate(s) || s.Parent == nil || exectrace.IsLoop(s.Node) || is[*ast.DeclStmt](s) {
+	doesNoWork := IsBoilerplate(s) || isLoop(s) || is[*ast.DeclStmt](s)
+	if s.Parent == nil || doesNoWork {
 		return false
 	}
 	n, inIf := s.Parent.Node.(*ast.IfStmt)
-	return r.provesBranch(row.at) || (inIf && contains(n.Body, s) && r.outcome(seg, s.Parent) == "true")
+	inThenBranch := inIf && contains(n.Body, s)
+	return r.provesBranch(row.at) || (inThenBranch && r.outcome(seg, s.Parent) == "true")
 }
 
 // provesBranch reports whether the statement at a position is one that the compiler can't compute before its condition.
 func (r *reader) provesBranch(at int) bool {
 	s := r.Statement(at)
-	return (s.LeavesTrace() || (is[*ast.ReturnStmt](s) && !r.Marks[at].InBlock)) && !r.mayBeSkipped(at)
+	jumpsToReturn := is[*ast.ReturnStmt](s) && !r.Marks[at].InBlock
+	return (s.LeavesTrace() || jumpsToReturn) && !r.mayBeSkipped(at)
 }
 
 // mayBeSkipped reports whether the statement at a position may be in the trace although it didn't run.
@@ -150,7 +156,7 @@ func (r *reader) provesBranch(at int) bool {
 // if statement. In an inlined function, that code may belong to the caller.
 func (r *reader) mayBeSkipped(at int) bool {
 	s := r.Statement(at)
-	if s.Parent == nil || !is[*ast.IfStmt](s.Parent) {
+	if !is[*ast.IfStmt](s.Parent) {
 		return false
 	}
 
@@ -163,7 +169,7 @@ func (r *reader) mayBeSkipped(at int) bool {
 		})
 	}
 	last := at
-	for last+1 < len(r.Marks) && r.Marks[last+1].InBlock {
+	for continuesBlock(r.Trace, last+1) {
 		last++
 	}
 	return r.FindInBlock(last, isPastJoin) >= 0
@@ -247,17 +253,20 @@ func (r *reader) skipsBody(seg *segment, s *exectrace.Statement, next []int) boo
 	startsOver := len(next) > 0 && r.startsOverAt(s, next[0])
 	entersBranch := slices.ContainsFunc(next, func(at int) bool { return isInside(r.Statement(at), s) })
 	sent := seg.sentMessage
-	replies := sent != nil && isReply(sent) && s.Function.Name.Name == methodName(sent)
-	return wouldShow && (startsOver || (replies && s.Parent == nil && !entersBranch))
+	replies := exectrace.IsReply(sent) && s.Function.Name.Name == methodName(sent)
+	endsHandler := replies && s.Parent == nil && !entersBranch
+	return wouldShow && (startsOver || endsHandler)
 }
 
 // startsOverAt reports whether a loop's next iteration begins at a position, directly after the condition s.
 func (r *reader) startsOverAt(s *exectrace.Statement, at int) bool {
-	if s.Parent == nil || !exectrace.IsLoop(s.Parent.Node) || r.Statement(at-1) != s || r.Marks[at].InBlock {
+	if !isLoop(s.Parent) || r.Statement(at-1) != s || r.Marks[at].InBlock {
 		return false
 	}
 	// The jump at the end of the body may have the condition's line too.
 	isNeighbor := func(other *exectrace.Statement) bool { return other.Function == s.Function && other != s }
 	before := r.Statement(r.Last(r.Node, 0, at-1, isNeighbor))
-	return s.Next() == nil && r.Statement(at).Node.Pos() < s.Node.Pos() && before != nil && !isInside(before, s)
+	comesFromOutside := before != nil && !isInside(before, s)
+	jumpsBack := s.Next() == nil && r.Statement(at).Node.Pos() < s.Node.Pos()
+	return comesFromOutside && jumpsBack
 }

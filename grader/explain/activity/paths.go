@@ -140,7 +140,9 @@ func (r *reader) groupSegments() (groups []*group) {
 	byKey := map[string]*group{}
 	for _, seg := range splitIntoSegments(r.Trace, r.Node) {
 		earlier := seg.positions[len(seg.positions)-1] < from
-		if seg.isObserver || seg.positions[0] >= to || (earlier && !(r.Idle && r.stillWaits(seg))) {
+		// An earlier segment matters only as the last path of a goroutine that has been idle ever since.
+		isOutdated := earlier && !(r.Idle && r.stillWaits(seg))
+		if seg.isObserver || seg.positions[0] >= to || isOutdated {
 			continue
 		}
 		shown := r.shownRows(seg, major)
@@ -174,7 +176,12 @@ func (r *reader) groupSegments() (groups []*group) {
 func (r *reader) stillWaits(seg *segment) bool {
 	last := r.Statement(seg.positions[len(seg.positions)-1])
 	blocks := mayWait(r.Code, last) || last.Call("Lock", "RLock") != nil
-	return seg.isLast && blocks && !r.Exited[seg.goroutine] && seg.positions[0] > r.lastBoot(len(r.Marks))
+	return seg.isLast && blocks && r.isAlive(seg)
+}
+
+// isAlive reports whether the goroutine of seg still exists when the trace ends. A restart ends all older goroutines.
+func (r *reader) isAlive(seg *segment) bool {
+	return !r.Exited[seg.goroutine] && seg.positions[0] > r.lastBoot(len(r.Marks))
 }
 
 // pathKey returns a key for grouping. Two segments get the same key if the report would show the same statements for
@@ -197,7 +204,7 @@ func (r *reader) outcomeKey(message *sim.Record) string {
 		return "-"
 	}
 	text := message.Name
-	if isReply(message) {
+	if exectrace.IsReply(message) {
 		for _, f := range r.decode(message).Fields {
 			if f.Value.Kind == "bool" || f.Name == "Err" {
 				text += " " + f.Value.Text
@@ -244,7 +251,7 @@ func (r *reader) describeSend(seg *segment) i18n.Text {
 	switch {
 	case m == nil:
 		return i18n.Text{}
-	case isReply(m):
+	case exectrace.IsReply(m):
 		return i18n.Sprintf("replies%s", "回复%s", r.formatFields(m))
 	}
 	return i18n.Sprintf("sends %s to %v%s", "向%[2]v 发送 %[1]s%[3]s", methodName(m), r.nodeName(m.Peer), r.formatFields(m))
@@ -288,7 +295,8 @@ func (r *reader) functionName(seg *segment) string {
 		s := r.Statement(at)
 		// A client's first operation runs right after MakeClerk or MakeLock, in the same goroutine.
 		makesClient := r.Node >= r.Query.Servers && s.Function.Recv == nil && strings.HasPrefix(s.Function.Name.Name, "Make")
-		if !called[s.Function.Name.Name] && !makesClient && !IsBoilerplate(s) && !is[*ast.GoStmt](s) {
+		isOutermost := !called[s.Function.Name.Name] && !makesClient
+		if isOutermost && !IsBoilerplate(s) && !is[*ast.GoStmt](s) {
 			return s.Function.Name.Name
 		}
 	}

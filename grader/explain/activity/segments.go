@@ -36,12 +36,15 @@ type segment struct {
 
 // involves reports whether the segment handles a message from node or sends a message to it.
 func (seg *segment) involves(node int) bool {
-	return (seg.request != nil && seg.request.Node == node) || (seg.returnedCall != nil && seg.returnedCall.Peer == node) ||
-		(seg.sentMessage != nil && seg.sentMessage.Peer == node)
+	handlesRequest := seg.request != nil && seg.request.Node == node
+	return handlesRequest || goesTo(seg.returnedCall, node) || goesTo(seg.sentMessage, node)
 }
 
-// isReply reports whether a RecSend record is for a reply. Such records store the kind of message in the field Term.
-func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgReply }
+// goesTo reports whether a message, which may be nil, is addressed to the given node.
+func goesTo(message *sim.Record, node int) bool { return message != nil && message.Peer == node }
+
+// continuesBlock reports whether the trace goes on at a position, and in the same basic block as before it.
+func continuesBlock(t *exectrace.Trace, at int) bool { return at < len(t.Marks) && t.Marks[at].InBlock }
 
 // A splitter divides the statements of one node into segments.
 type splitter struct {
@@ -101,9 +104,9 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 // again in each iteration. The result is true if the statement at s.Marks[at] is written just above a loop that is
 // already running. `inside` is the statement that ran last in the same function.
 func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool {
-	for next := at + 1; inside != nil && next < len(s.Marks) && s.Marks[next].InBlock; next++ {
+	for next := at + 1; inside != nil && continuesBlock(s.Trace, next); next++ {
 		loop := s.Statement(next)
-		if exectrace.IsLoop(loop.Node) && loop.Parent == s.Statement(at).Parent && isInside(inside, loop) {
+		if isLoop(loop) && loop.Parent == s.Statement(at).Parent && isInside(inside, loop) {
 			return true
 		}
 	}
@@ -138,7 +141,9 @@ func (s *splitter) add(goroutine int32, at int) {
 // handledRPC returns the request of the RPC whose handler runs at a trace position, or nil.
 func (s *splitter) handledRPC(at int) *sim.Record {
 	g := s.GoroutineAt(at)
-	if g.Request == nil || g.Request.From < 0 || (0 <= g.Answered && g.Answered < at) {
+	handlesRPC := g.Request != nil && g.Request.From >= 0 // a request of the test has no sender
+	hasAnswered := 0 <= g.Answered && g.Answered < at
+	if !handlesRPC || hasAnswered {
 		return nil
 	}
 	return s.Record(g.Request.Sent)
@@ -192,7 +197,7 @@ func (s *splitter) handleRecord(rec *sim.Record, goroutine int32) {
 		s.isObserver[goroutine] = true
 		s.begin(goroutine)
 	case sim.RecReceive:
-		if m := s.messages[rec.ID]; m != nil && isReply(m) && s.callers[m.Call] != nil {
+		if m := s.messages[rec.ID]; exectrace.IsReply(m) && s.callers[m.Call] != nil {
 			s.callers[m.Call].reply = m
 			delete(s.callers, m.Call)
 		}
@@ -210,12 +215,12 @@ func (s *splitter) handleSend(rec *sim.Record, goroutine int32) {
 		return
 	}
 	seg.sentMessage = rec
-	if !isReply(rec) {
+	if !exectrace.IsReply(rec) {
 		seg.positions = s.trimAfterCall(seg)
 	}
 
 	next := s.begin(goroutine)
-	if !isReply(rec) {
+	if !exectrace.IsReply(rec) {
 		next.returnedCall = rec
 		s.callers[rec.ID] = next
 	}
@@ -234,12 +239,12 @@ func (s *splitter) trimAfterCall(seg *segment) (kept []int) {
 		}
 
 		hasReturned := i == 0 && seg.returnedCall != nil
-		waits := slices.ContainsFunc(statement.Calls, func(c *ast.CallExpr) bool { return calling[exectrace.Callee(c)] })
+		waits := callsAny(statement, calling)
 		switch {
 		case waits && !hasReturned:
 			call = statement
 			calling[statement.Function.Name.Name] = true
-		case call != nil && statement.Function == call.Function && statement.Node.Pos() > call.Node.Pos():
+		case call != nil && isBelow(statement, call):
 			continue
 		}
 		kept = append(kept, at)

@@ -14,9 +14,21 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 )
 
+// is reports whether s is a statement of type T. s may be nil, as the Parent of a top-level statement is.
 func is[T ast.Stmt](s *exectrace.Statement) bool {
+	if s == nil {
+		return false
+	}
 	_, ok := s.Node.(T)
 	return ok
+}
+
+// isLoop reports whether s is a for statement, with or without a range clause. s may be nil.
+func isLoop(s *exectrace.Statement) bool { return s != nil && exectrace.IsLoop(s.Node) }
+
+// isBelow reports whether s is written after the start of `other`, in the same function.
+func isBelow(s, other *exectrace.Statement) bool {
+	return s.Function == other.Function && s.Node.Pos() > other.Node.Pos()
 }
 
 func isInside(s, outer *exectrace.Statement) bool {
@@ -52,6 +64,11 @@ func sendsRPC(s *exectrace.Statement) bool { return s.Call("Call") != nil }
 // callsAny reports whether s calls a function whose name is in the set.
 func callsAny(s *exectrace.Statement, functions map[string]bool) bool {
 	return slices.ContainsFunc(s.Calls, func(c *ast.CallExpr) bool { return functions[exectrace.Callee(c)] })
+}
+
+// leadsToRPC reports whether s sends an RPC, itself or through one of the functions in `senders`.
+func leadsToRPC(s *exectrace.Statement, senders map[string]bool) bool {
+	return sendsRPC(s) || callsAny(s, senders)
 }
 
 // The importance of a statement determines whether a report shows it among the code that a goroutine executed.
@@ -140,12 +157,11 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 // other functions. It omits a statement such as "return ck.send(args)", which the trace lists before it has a value.
 func findResults(code *exectrace.Code) map[*exectrace.Statement]bool {
 	senders := code.FunctionsReaching(sendsRPC)
-	sends := func(c *ast.CallExpr) bool { return exectrace.Callee(c) == "Call" || senders[exectrace.Callee(c)] }
-
 	results := map[*exectrace.Statement]bool{}
 	for _, s := range code.Statements {
 		n, ok := s.Node.(*ast.ReturnStmt)
-		if ok && n.Results != nil && senders[s.Function.Name.Name] && !slices.ContainsFunc(s.Calls, sends) {
+		returnsValue := ok && n.Results != nil
+		if returnsValue && senders[s.Function.Name.Name] && !leadsToRPC(s, senders) {
 			results[s] = true
 		}
 	}
@@ -159,8 +175,9 @@ func IsBoilerplate(s *exectrace.Statement) bool {
 	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
 	receiver := s.Function.Recv
 	inPersister := receiver != nil && types.ExprString(receiver.List[0].Type) == "*Persister"
-	return onlyKilled || inPersister || s.Function.Name.Name == "killed" || s.InPrinter() ||
-		(usesLock(s) && !defersLock(s))
+	inStandardHelper := inPersister || s.Function.Name.Name == "killed" || s.InPrinter()
+	locksAsUsual := usesLock(s) && !defersLock(s)
+	return onlyKilled || inStandardHelper || locksAsUsual
 }
 
 func usesLock(s *exectrace.Statement) bool {
