@@ -47,6 +47,9 @@ func (c *call) asksForVote() bool { return c.request.Kind.AsksForVotes() }
 func (c *call) isVote() bool      { return c.request.Kind == schema.Vote }
 func (c *call) isAppend() bool    { return c.request.Kind == schema.Append }
 
+// hasTerm reports whether the request belongs to the given term. c may be nil.
+func (c *call) hasTerm(term int64) bool { return c != nil && c.term() == term }
+
 // namesEntry reports whether the request identifies a log entry, that is, whether c.index() and c.logTerm() are both
 // known.
 func (c *call) namesEntry() bool { return c.request.NamesEntry() }

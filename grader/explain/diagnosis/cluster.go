@@ -5,6 +5,7 @@ package diagnosis
 // an index into the execution trace.
 
 import (
+	"math"
 	"math/bits"
 	"slices"
 
@@ -201,10 +202,16 @@ func (r *replay) updateLeadership(s *server, now state) {
 	}
 
 	if lead := r.leadershipOf(s, now.term); lead != nil {
-		for i := now.log.Last(); now.log.Has(i) && lead.log[i] == 0; i-- {
-			lead.log[i] = now.log.Term(i)
-		}
+		copyTerms(lead.log, now.log, now.log.Last())
 		lead.commit = max(lead.commit, now.commit)
+	}
+}
+
+// copyTerms copies the terms of a log's entries into a map from index to term. It goes backward from the index `last`,
+// and stops at the first entry that an earlier call has copied.
+func copyTerms(terms map[int64]int64, log roles.Log, last int64) {
+	for i := last; log.Has(i) && terms[i] == 0; i-- {
+		terms[i] = log.Term(i)
 	}
 }
 
@@ -233,7 +240,7 @@ func (r *replay) logsKnown(s *server, old state) bool {
 // that either snapshot covers.
 func firstDifference(a, b roles.Log) int64 {
 	i := max(a.Base, b.Base) + 1
-	for a.Has(i) && b.Has(i) && a.Term(i) == b.Term(i) {
+	for a.Matches(b, i) {
 		i++
 	}
 	return i
@@ -266,9 +273,7 @@ func (r *replay) recordCommit(s *server, old state) {
 	if !ok || r.commitsAsFollower(s, old, i) {
 		return
 	}
-	for ; s.log.Has(i) && r.committed[i] == 0; i-- {
-		r.committed[i] = s.log.Term(i)
-	}
+	copyTerms(r.committed, s.log, i)
 }
 
 // termAt returns the term of an entry in a log or in its snapshot, or 0 if it is unknown.
@@ -305,8 +310,8 @@ func (s *server) recordAck(c *call) {
 
 // ackedIndex returns the highest index that s acknowledged to the leader of the given term, or 0.
 func (s *server) ackedIndex(term int64) int64 {
-	if ack := s.highestAck; ack != nil && ack.term() == term {
-		return ack.end()
+	if s.highestAck.hasTerm(term) {
+		return s.highestAck.end()
 	}
 	return 0
 }
@@ -337,7 +342,7 @@ func (r *replay) trackProgress(s *server, lead *leadership, c *call) {
 		lead.confirmedBy[c.To] = c
 	}
 
-	isFirst := previous == nil || previous.term() != c.term() || previous.asksForVote()
+	isFirst := !previous.hasTerm(c.term()) || previous.asksForVote()
 	if confirms || isFirst {
 		*l = link{lastSent: l.lastSent, lastReturned: l.lastReturned, lowestIndex: index}
 		return
@@ -348,8 +353,9 @@ func (r *replay) trackProgress(s *server, lead *leadership, c *call) {
 	overtaken := c.Sent < previous.Returned && r.age(c.Sent) > longestPause
 	// An unreliable network delays most replies. The next lower index is a step back, however late its refusal arrives.
 	isNextStepBack := !c.Accepted() && index == l.lowestIndex-1
+	outdated := overtaken && !isNextStepBack
 	switch {
-	case unclear || deposed || (overtaken && !isNextStepBack):
+	case unclear || deposed || outdated:
 		// Such a reply reveals nothing about how the leader chooses the entries to send.
 	case c.Accepted() && c.isAppend():
 		// The term 0 in Lacks matches any term.
@@ -373,9 +379,16 @@ func (r *replay) trackProgress(s *server, lead *leadership, c *call) {
 // crashesBeforeSave reports whether the next crash of s comes before its next save. The search starts at the index
 // `at` of the execution trace.
 func (s *server) crashesBeforeSave(at int) bool {
-	crash, _ := slices.BinarySearch(s.crashes, at)
-	save, _ := slices.BinarySearch(s.saves, at+1)
-	return crash < len(s.crashes) && (save == len(s.saves) || s.crashes[crash] < s.saves[save])
+	return nextPosition(s.crashes, at) < nextPosition(s.saves, at+1)
+}
+
+// nextPosition returns the first of the ascending trace positions that is at least `from`. If there is none, it returns
+// math.MaxInt, which compares as "never".
+func nextPosition(positions []int, from int) int {
+	if i, _ := slices.BinarySearch(positions, from); i < len(positions) {
+		return positions[i]
+	}
+	return math.MaxInt
 }
 
 // hasMajority reports whether ok returns true for a majority of the servers. The server s, if not nil, always counts

@@ -45,7 +45,7 @@ func (r *replay) addCode(event *grader.TimelineEvent, at int) {
 	case sim.RecRespond:
 		changes = r.formatChanges(at, r.findRecord(sim.RecRequest, rec.ID), at)
 	case sim.RecSend:
-		if !isReply(rec) {
+		if !exectrace.IsReply(rec) {
 			code = r.skipHelpers(r.findInGoroutine(at, calling("Call")))
 			if built := r.findArgsLiteral(at); built != code {
 				event.Built = r.placeOf(built)
@@ -58,7 +58,7 @@ func (r *replay) addCode(event *grader.TimelineEvent, at int) {
 		changes = slices.Concat(r.formatChanges(at, began, at), r.formatReplyChanges(rec))
 	case sim.RecReceive:
 		if q := r.RPC(rec.ID); q == nil {
-			if reply := r.Record(r.findRecord(sim.RecSend, rec.ID)); reply != nil && isReply(reply) {
+			if reply := r.Record(r.findRecord(sim.RecSend, rec.ID)); exectrace.IsReply(reply) {
 				changes = r.formatReplyChanges(reply)
 			}
 		} else if handler := r.Goroutine(q.HandlerOf(at)); handler.Answered >= 0 {
@@ -72,9 +72,6 @@ func (r *replay) addCode(event *grader.TimelineEvent, at int) {
 	event.Code = r.placeOf(code)
 	event.Changes = strings.Join(changes, ", ")
 }
-
-// isReply reports whether a sent message is a reply. In a RecSend record, the Term field holds the kind of message.
-func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgReply }
 
 // inHandlerOf returns a filter for the statements in the RPC handler that a message belongs to.
 func inHandlerOf(send *sim.Record) filter {

@@ -75,11 +75,17 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 	}
 
 	for _, find := range finders {
-		if feature := find(r); feature != nil && feature.functions != nil && (feature.explainsFault || !r.hasKind(check.Fault)) {
+		if feature := find(r); r.isExplainedBy(feature) {
 			return feature
 		}
 	}
 	return nil
+}
+
+// isExplainedBy reports whether the result of a featureCheck is a missing feature that can explain the failure.
+func (r *FailedRun) isExplainedBy(feature *missingFeature) bool {
+	isMissing := feature != nil && feature.functions != nil
+	return isMissing && (feature.explainsFault || !r.hasKind(check.Fault))
 }
 
 // notReaching returns the functions that use none of the given identifiers, directly or through their callees. It

@@ -90,7 +90,8 @@ func lacksElections(r *FailedRun) *missingFeature {
 	asks, _ := r.rpcsIn(background)
 	unused, _ := r.rpcsIn(r.deadCode())
 	sends := background.Mentions("Call") || r.entry.adapted // another course may have another RPC library
-	if background.Mentions("RequestVote") || (sends && asks) || (background.Mentions("Call") && !unused) {
+	mayAsk := background.Mentions("Call") && !unused
+	if background.Mentions("RequestVote") || (sends && asks) || mayAsk {
 		return nil
 	}
 	// With unknown names of RPCs, such as "Node.Vote", any code that runs in the background may ask for votes.
@@ -125,17 +126,19 @@ func lacksGetState(r *FailedRun) *missingFeature {
 		return nil
 	}
 	return &missingFeature{
-		functions: r.entry.getState.Named("GetState").Where(func(d *decl) bool {
-			// LeavesUnset(i) means that result i, the term or isLeader, is only a placeholder. With other results than
-			// these two, their order is unknown.
-			return d.IsStub() || (d.Func.Type.Results.NumFields() == 2 && (d.LeavesUnset(0) || d.LeavesUnset(1)))
-		}),
+		functions: r.entry.getState.Named("GetState").Where(func(d *decl) bool { return d.IsStub() || hidesState(d) }),
 		message: i18n.New("The servers hold elections, but GetState still returns a constant instead of the server's term or role.",
 			"服务器在进行选举，但 GetState 返回的仍是常量，而不是服务器的任期或角色。"),
 		advice: i18n.New("GetState takes the lock, and returns the current term and whether this server is the leader. The "+
 			"tests use it to find the leader.",
 			"GetState 获得锁，返回当前任期以及本服务器是不是领导者。测试靠它来找到领导者。"),
 	}
+}
+
+// hidesState reports whether GetState returns a placeholder for the term or for isLeader. If it has other results than
+// these two, their order is unknown.
+func hidesState(getState *decl) bool {
+	return getState.Func.Type.Results.NumFields() == 2 && (getState.LeavesUnset(0) || getState.LeavesUnset(1))
 }
 
 // fieldsOf lists the fields of an RPC handler's request, if `parameter` is 0, or of its reply, if `parameter` is 1. It
@@ -215,7 +218,8 @@ func (r *FailedRun) setsLeaderRole(a *ast.AssignStmt) bool {
 func lacksHeartbeats(r *FailedRun) *missingFeature {
 	sentMore := r.hasRoute(func(to timeline.Route) bool { return to.From != timeline.Clients && !r.isVote(to.Method) })
 	// A program may use a single RPC for everything. Its leader then keeps sending what looks like a request for votes.
-	if !r.sawPart(timeline.Voting) || !r.hasKind(check.Liveness) || sentMore || r.LeaderRepeats {
+	mayHaveHeartbeats := sentMore || r.LeaderRepeats
+	if !r.sawPart(timeline.Voting) || !r.hasKind(check.Liveness) || mayHaveHeartbeats {
 		return nil
 	}
 
@@ -286,9 +290,18 @@ func lacksStart(r *FailedRun) *missingFeature {
 
 var scalarType = regexp.MustCompile(`^(u?int\d*|bool|string|Time|Duration)$`)
 
+// handlerOfStalledAppends returns the AppendEntries handler if the run has called it, and yet waits for its first
+// command. Otherwise it returns nil. It also returns nil if Start is unknown, because the missing code could be there.
+func (r *FailedRun) handlerOfStalledAppends() decls {
+	if r.entry.start == nil || !r.awaitsCommand() {
+		return nil
+	}
+	return r.calledHandlers(r.raft).Named("AppendEntries")
+}
+
 func lacksReplication(r *FailedRun) *missingFeature {
-	handler := r.calledHandlers(r.raft).Named("AppendEntries")
-	if handler == nil || r.entry.start == nil || !r.awaitsCommand() {
+	handler := r.handlerOfStalledAppends()
+	if handler == nil {
 		return nil
 	}
 	// Any field of the request that isn't a single value may hold the log entries.
@@ -346,7 +359,8 @@ func changesField(code decls, field string) bool {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
 			_, literal := n.Rhs[0].(*ast.BasicLit)
-			return slices.ContainsFunc(n.Lhs, isField) && !(literal && len(n.Rhs) == 1 && n.Tok == token.ASSIGN)
+			initializes := literal && len(n.Rhs) == 1 && n.Tok == token.ASSIGN
+			return slices.ContainsFunc(n.Lhs, isField) && !initializes
 		case *ast.IncDecStmt:
 			return isField(n.X)
 		case *ast.UnaryExpr: // as in atomic.StoreInt64(&rf.commitIndex, n)
@@ -362,9 +376,9 @@ func changesField(code decls, field string) bool {
 // Raft paper, because a variable that never changes cannot be identified from its values.
 func lacksCommit(r *FailedRun) *missingFeature {
 	const field = "commitIndex"
-	handler := r.calledHandlers(r.raft).Named("AppendEntries")
+	handler := r.handlerOfStalledAppends()
 	isField := callgraph.Has(r.raft, func(s *ast.SelectorExpr) bool { return s.Sel.Name == field })
-	if handler == nil || r.entry.start == nil || !isField || !r.awaitsCommand() || changesField(r.codeOutside(handler), field) {
+	if handler == nil || !isField || changesField(r.codeOutside(handler), field) {
 		return nil
 	}
 
@@ -392,10 +406,13 @@ func lacksApplier(r *FailedRun) *missingFeature {
 	}
 }
 
-// lacksPersist and lacksReadPersist know only MIT's persister, so they say nothing about a course with its own storage.
+// needsPersister reports whether a server restarted with MIT's persister. The checks know no other storage, so they say
+// nothing about a course with its own.
+func (r *FailedRun) needsPersister() bool { return r.entry.hasPersister && r.Restarted }
+
 func lacksPersist(r *FailedRun) *missingFeature {
 	saving := []string{"Save", "SaveRaftState", "SaveStateAndSnapshot", "Encode"}
-	if !r.entry.hasPersister || !r.Restarted || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
+	if !r.needsPersister() || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
 		return nil
 	}
 
@@ -413,7 +430,7 @@ func lacksPersist(r *FailedRun) *missingFeature {
 }
 
 func lacksReadPersist(r *FailedRun) *missingFeature {
-	if !r.entry.hasPersister || !r.Restarted || !r.sawPart(timeline.Persistence) {
+	if !r.needsPersister() || !r.sawPart(timeline.Persistence) {
 		return nil
 	}
 
@@ -472,8 +489,10 @@ func lacksSnapshotTransfer(r *FailedRun) *missingFeature {
 	sendsMore := callgraph.Has(live, func(l *ast.BasicLit) bool {
 		return raftRPC.MatchString(l.Value) && l.Value != `"Raft.RequestVote"` && l.Value != `"Raft.AppendEntries"`
 	})
+	// A program may have no handler for snapshots, and put them into AppendEntries.
+	mayDeliverSnapshots := live.Mentions("SnapshotValid") || r.entry.adapted
 	mayUseAppendEntries := appends.Reach().Mentions("InstallSnapshot") ||
-		(r.raftMethod("InstallSnapshot") == nil && (live.Mentions("SnapshotValid") || r.entry.adapted))
+		(r.raftMethod("InstallSnapshot") == nil && mayDeliverSnapshots)
 	// Without any name of an RPC in the source, the program computes the names.
 	if sendsMore || mayUseAppendEntries || !live.Matches(raftRPC) {
 		return nil

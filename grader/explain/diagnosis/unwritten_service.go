@@ -147,14 +147,17 @@ func lacksClerk(r *FailedRun) *missingFeature {
 // such as Ping, may legitimately be empty.
 var prescribedHandler = regexp.MustCompile(`^(Get|Put|Append|PutAppend|Do|Join|Leave|Move|Query|(Freeze|Install|Delete)(Shard)?)$`)
 
+// isNeededRPC reports whether d is the handler or the clerk's method for an RPC that the lab requires, and whose absence
+// could explain the failure. A shard that is not deleted only wastes space, so it cannot explain a wrong result.
+func (r *FailedRun) isNeededRPC(d *decl) bool {
+	harmless := deleteRPC.MatchString(d.Name) && r.hasWrongAnswer()
+	return prescribedHandler.MatchString(d.Name) && !harmless
+}
+
 // lacksHandler detects an RPC handler that a client called, but that does no work yet.
 func lacksHandler(r *FailedRun) *missingFeature {
 	for _, pkg := range r.calledServices() {
-		stubs := r.calledHandlers(pkg).Stubs().Where(func(d *decl) bool {
-			// A shard that is not deleted only wastes space, so it cannot explain a wrong result.
-			harmless := deleteRPC.MatchString(d.Name) && r.hasWrongAnswer()
-			return prescribedHandler.MatchString(d.Name) && !harmless
-		})
+		stubs := r.calledHandlers(pkg).Stubs().Where(r.isNeededRPC)
 		if stubs == nil {
 			continue
 		}
@@ -378,8 +381,7 @@ func lacksWaiting(r *FailedRun) *missingFeature {
 				message: i18n.Sprintf("%s doesn't wait yet until Raft has committed the operation.",
 					"%s 还不会等待 Raft 提交该操作。", callers[0].Name),
 			}
-		case r.violates(check.ClientProgress) && !reached.Loops() && !reached.Mentions("Sleep", "Command") &&
-			!pkg.Live().Wakes():
+		case r.violates(check.ClientProgress) && !mayFetchResult(reached) && !pkg.Live().Wakes():
 			return &missingFeature{
 				functions: applyReaders(pkg), advice: next,
 				message: i18n.Sprintf("%s waits for its result, but nothing sends it yet.",
@@ -389,6 +391,10 @@ func lacksWaiting(r *FailedRun) *missingFeature {
 	}
 	return nil
 }
+
+// mayFetchResult reports whether a handler's code may poll for its result, or read applyCh itself. No other goroutine
+// has to wake it then.
+func mayFetchResult(code decls) bool { return code.Loops() || code.Mentions("Sleep", "Command") }
 
 // lacksDoOp detects that DoOp, which executes committed requests, is empty or has no case for a type of request.
 func lacksDoOp(r *FailedRun) *missingFeature {
@@ -461,7 +467,8 @@ func lacksSnapshotTrigger(r *FailedRun) *missingFeature {
 	// Without snapshots, the run usually fails because the log is too large. But saving an ever-growing log can use up
 	// the allowed computation (check.Work) first.
 	needed := r.violates(check.LogSize, check.Work)
-	if !needed || r.sawPart(timeline.Compaction) || takesSnapshot || pkg.Live().Matches(logSize) {
+	hasTrigger := takesSnapshot || pkg.Live().Matches(logSize)
+	if !needed || r.sawPart(timeline.Compaction) || hasTrigger {
 		return nil
 	}
 

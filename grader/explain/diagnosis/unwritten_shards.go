@@ -119,9 +119,8 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 
 	var used []string
 	for _, d := range r.group.Of("Clerk").Stubs() {
-		isPhase := prescribedHandler.MatchString(d.Name) && !slices.Contains(keyOperations, d.Name)
-		harmless := deleteRPC.MatchString(d.Name) && r.hasWrongAnswer()
-		if isPhase && !harmless && r.controller.Live().Mentions(d.Name) {
+		isPhase := r.isNeededRPC(d) && !slices.Contains(keyOperations, d.Name)
+		if isPhase && r.controller.Live().Mentions(d.Name) {
 			used = append(used, d.Name)
 		}
 	}
@@ -164,11 +163,14 @@ func (r *FailedRun) groupServer() decls {
 	return r.serversOf(1).Live().Where(func(d *decl) bool { return d.Receiver != "Clerk" && d.Func != nil })
 }
 
-// lacksPolling detects replica groups that never ask the controller (group 0) for new configurations. Only MIT's labs
-// up to 2024 need that.
+// mayNeedMovingGroups reports whether the run can have failed because the replica groups don't move the shards. That is
+// their job only in MIT's labs up to 2024, and groups that do too little don't explain an exceeded budget.
+func (r *FailedRun) mayNeedMovingGroups() bool { return r.group == nil && !r.hasKind(check.Budget) }
+
+// lacksPolling detects replica groups that never ask the controller (group 0) for new configurations.
 func lacksPolling(r *FailedRun) *missingFeature {
 	asks := r.hasRoute(func(to timeline.Route) bool { return to.From > 0 && to.To == 0 })
-	if r.group != nil || asks || r.groupServer().Mentions("Query", "Call") || r.hasKind(check.Budget) {
+	if !r.mayNeedMovingGroups() || asks || r.groupServer().Mentions("Query", "Call") {
 		return nil
 	}
 	return &missingFeature{
@@ -180,11 +182,12 @@ func lacksPolling(r *FailedRun) *missingFeature {
 	}
 }
 
-// lacksMigration detects replica groups that never send shards to each other. Only MIT's labs up to 2024 need that.
+// lacksMigration detects replica groups that never send shards to each other.
 func lacksMigration(r *FailedRun) *missingFeature {
 	moves := r.hasRoute(func(to timeline.Route) bool { return to.From > 0 && to.To > 0 && to.From != to.To })
 	server := r.groupServer()
-	if r.group != nil || !r.movesData() || moves || server.Mentions("Call") || r.hasKind(check.Budget) {
+	maySend := moves || server.Mentions("Call")
+	if !r.mayNeedMovingGroups() || !r.movesData() || maySend {
 		return nil
 	}
 
@@ -210,7 +213,8 @@ var wrongGroup = regexp.MustCompile(`WrongGroup`)
 func lacksOwnership(r *FailedRun) *missingFeature {
 	server := r.groupServer()
 	clerkExpectsIt := r.clerk.Of("Clerk").Mentions("ErrWrongGroup")
-	if r.configChanges() == nil || !r.hasWrongAnswer() || !clerkExpectsIt || server.Matches(wrongGroup) {
+	needed := r.configChanges() != nil && r.hasWrongAnswer() // the old group may have served a shard that has moved
+	if !needed || !clerkExpectsIt || server.Matches(wrongGroup) {
 		return nil
 	}
 	return &missingFeature{

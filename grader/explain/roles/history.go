@@ -146,7 +146,7 @@ func (h *logHistory) read(server, at int) {
 // firstDifference returns the index of the first entry of `log` that `old` lacks, or else log.Last()+1.
 func firstDifference(old, log Log) int64 {
 	i := log.Base + 1
-	for log.Has(i) && old.Has(i) && log.Term(i) == old.Term(i) && log.Command(i) == old.Command(i) {
+	for log.Matches(old, i) && log.Command(i) == old.Command(i) {
 		i++
 	}
 	return i

@@ -37,6 +37,11 @@ func (l Log) Term(i int64) int64 {
 // Command returns the command at index i, encoded by CommandNumber. l.Has(i) must be true.
 func (l Log) Command(i int64) int64 { return l.commands[i-l.Base-1] }
 
+// Matches reports whether both logs contain an entry with index i, and give it the same term.
+func (l Log) Matches(other Log, i int64) bool {
+	return l.Has(i) && other.Has(i) && l.Term(i) == other.Term(i)
+}
+
 // Find returns the index of the first entry that contains command.
 func (l Log) Find(command int64) (i int64, found bool) {
 	place := slices.Index(l.commands, command)
