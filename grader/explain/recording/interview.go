@@ -134,10 +134,10 @@ func (x *interviewer) visitStep(i int) {
 	name := func(server int) i18n.Text { return check.NodeName(server, x.Servers()) }
 
 	if ev.Msg.Kind == sim.MsgCall {
-		if reply := s.reply(); reply != nil && x.hasField(reply, "grant", "false") {
+		if reply := s.reply(); x.hasField(reply, "grant", "false") {
 			x.ask(refusesVote, i, i18n.Sprintf("Why did %v refuse to vote for %v?", "%v 为什么拒绝投票给%v？", name(n), name(ev.From)),
 				x.describeEvent(s), x.describeVariables(n, "vote", "term", "log", "entries"), x.describeReply(reply))
-		} else if reply != nil && x.hasField(reply, "success", "false") {
+		} else if x.hasField(reply, "success", "false") {
 			x.ask(rejectsEntries, i, i18n.Sprintf("Why did %v reject %s from %v?",
 				"%v 为什么拒绝%[3]v 的 %[2]s？", name(n), ev.Msg.Method, name(ev.From)),
 				x.describeEvent(s), x.describeVariables(n, "term", "log", "entries", "snapshot", "last"),
@@ -147,7 +147,7 @@ func (x *interviewer) visitStep(i int) {
 
 	if ev.Msg.Kind == sim.MsgReply {
 		for _, c := range s.Changes {
-			if c.Before != "" && c.After != "" && len(c.Before)+len(c.After) <= 60 && isNumericOrBool(c.Before) {
+			if c.isQuotable(60) && isNumericOrBool(c.Before) {
 				x.ask(changesVariable, i, i18n.Sprintf("Why did %v change %s from %s to %s?", "%v 为什么把 %s 从 %s 改成 %s？",
 					name(n), c.Field, c.Before, c.After), x.describeEvent(s), x.describeChanges(s), x.describeAssignments(c.Field))
 				break
@@ -183,7 +183,7 @@ func (x *interviewer) askAboutElection(i int, s *Step) {
 	asked := make(map[uint64]bool)
 	request := ""
 	for _, e := range s.details.effects {
-		if e.Kind == sim.Send && e.Msg.Kind == sim.MsgCall && strings.Contains(strings.ToLower(e.Msg.Method), "vote") {
+		if sends(e, sim.MsgCall) && strings.Contains(strings.ToLower(e.Msg.Method), "vote") {
 			asked[e.Msg.Call] = true
 			request = e.Msg.Method + " " + x.decoder.Fields(e.Msg.Body)
 		}
@@ -214,8 +214,8 @@ func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 			break
 		}
 		ev := &s.details.event
-		isReply := ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply
-		if isReply && ev.From != n && x.voteCalls[n][ev.Msg.Call] && x.hasField(ev.Msg.Body, "grant", "true") {
+		answersElection := receives(ev, sim.MsgReply) && x.voteCalls[n][ev.Msg.Call]
+		if answersElection && ev.From != n && x.hasField(ev.Msg.Body, "grant", "true") {
 			if voter := check.NodeName(ev.From, x.Servers()); !slices.Contains(from, voter) {
 				from = append(from, voter)
 			}
@@ -250,7 +250,7 @@ func (x *interviewer) ask(kind, i int, ask i18n.Text, answer ...i18n.Text) {
 // reply returns the body of the reply to the request that this step handled, or nil if the step sent no such reply.
 func (s *Step) reply() []byte {
 	for _, e := range s.details.effects {
-		if e.Kind == sim.Send && e.Msg.Kind == sim.MsgReply && e.Msg.Call == s.details.event.Msg.Call {
+		if sends(e, sim.MsgReply) && e.Msg.Call == s.details.event.Msg.Call {
 			return e.Msg.Body
 		}
 	}
@@ -258,7 +258,7 @@ func (s *Step) reply() []byte {
 }
 
 // hasField reports whether a message has a field with the given value. Only fields whose lowercased names contain
-// `word` count. For example, the word "grant" finds the field VoteGranted.
+// `word` count. For example, the word "grant" finds the field VoteGranted. A nil body has no fields.
 func (x *interviewer) hasField(body []byte, word, value string) bool {
 	for _, v := range x.decoder.Values(body) {
 		for _, f := range v.Fields {
@@ -289,7 +289,8 @@ func (x *interviewer) describeVariables(server int, words ...string) i18n.Text {
 	var list []string
 	for _, f := range x.state[server] {
 		about := func(word string) bool { return strings.Contains(strings.ToLower(f.Name), word) }
-		if holdsLog(f) || (len(f.Value) <= 60 && slices.ContainsFunc(words, about) && len(list) < 6) {
+		fits := len(f.Value) <= 60 && len(list) < 6
+		if holdsLog(f) || (fits && slices.ContainsFunc(words, about)) {
 			list = append(list, f.Name+" = "+f.Value)
 		}
 	}
@@ -303,7 +304,7 @@ func (x *interviewer) describeVariables(server int, words ...string) i18n.Text {
 func (x *interviewer) describeChanges(s *Step) i18n.Text {
 	var list []string
 	for _, c := range s.Changes {
-		if len(c.Before)+len(c.After) <= 80 && len(list) < 6 && c.Before != "" && c.After != "" {
+		if c.isQuotable(80) && len(list) < 6 {
 			list = append(list, fmt.Sprintf("%s: %s → %s", c.Field, c.Before, c.After))
 		}
 	}
@@ -311,6 +312,11 @@ func (x *interviewer) describeChanges(s *Step) i18n.Text {
 		return i18n.Text{}
 	}
 	return i18n.Sprintf("Changed variables: %s.", "改变的变量：%s。", strings.Join(list, ", "))
+}
+
+// isQuotable reports whether a change has an old and a new value, which together take at most maxBytes.
+func (c Change) isQuotable(maxBytes int) bool {
+	return c.Before != "" && c.After != "" && len(c.Before)+len(c.After) <= maxBytes
 }
 
 // describeAssignments returns a sentence with the source lines that assign to field, or an empty text.
@@ -332,8 +338,10 @@ func holdsLog(f host.Field) bool {
 
 // isNumericOrBool reports whether the formatted value v is a bool, an integer or a list of integers.
 func isNumericOrBool(v string) bool {
-	return v == "true" || v == "false" || (v != "" && strings.Trim(v, "-0123456789[] ") == "")
+	return isBool(v) || (v != "" && strings.Trim(v, "-0123456789[] ") == "")
 }
+
+func isBool(v string) bool { return v == "true" || v == "false" }
 
 // capitalize starts an English text with a capital letter.
 func capitalize(t i18n.Text) i18n.Text {

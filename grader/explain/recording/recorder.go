@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/timeline"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -57,7 +58,7 @@ func (r *recorder) prepare(servers int) {
 // enterSpan reports whether the next step lies in r.span, the range of steps in which variables are recorded. At the
 // start of that range, it reads the initial variables of all servers.
 func (r *recorder) enterSpan() bool {
-	inSpan := r.span.from <= len(r.steps) && len(r.steps) < r.span.to
+	inSpan := r.span.contains(len(r.steps))
 	if inSpan && r.state == nil {
 		for node := range r.running {
 			r.span.state[node] = r.readState(node)
@@ -80,8 +81,7 @@ func (r *recorder) Watch(rec *sim.Record) {
 		}
 	case sim.RecSend:
 		what := i18n.Verbatim(rec.Name)
-		// In a RecSend, the field Term holds the kind of message.
-		if sim.MsgKind(rec.Term) == sim.MsgReply {
+		if exectrace.IsReply(rec) {
 			what = i18n.Sprintf("%s reply", "%s 的回复", rec.Name)
 		}
 		r.sent = append(r.sent, sentMessage{
@@ -101,7 +101,8 @@ func (r *recorder) Watch(rec *sim.Record) {
 		}
 	}
 
-	if (rec.Kind != sim.RecCrash && rec.Kind != sim.RecFault) || rec.Node >= r.servers {
+	stops := rec.Kind == sim.RecCrash || rec.Kind == sim.RecFault
+	if !stops || rec.Node >= r.servers {
 		return
 	}
 	_, running := r.running[rec.Node].(host.Inspector)
@@ -182,6 +183,14 @@ func (r *recorder) describeEvent(ev *sim.Event) (what i18n.Text, detail string) 
 	return i18n.New("continues after a timer", "定时器到期后继续"), ""
 }
 
+// receives reports whether an event is the arrival of a message of the given kind: a request or a reply.
+func receives(ev *sim.Event, kind sim.MsgKind) bool {
+	return ev.Kind == sim.Receive && ev.Msg.Kind == kind
+}
+
+// sends reports whether an effect sends a message of the given kind.
+func sends(e sim.Effect, kind sim.MsgKind) bool { return e.Kind == sim.Send && e.Msg.Kind == kind }
+
 // A recordedServer wraps a server and adds each of its steps to a recorder.
 type recordedServer struct {
 	sim.Server
@@ -209,7 +218,7 @@ func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 		step.record-- // the most recent record is the event that triggered this step
 	}
 	step.Cause, step.Detail = r.describeEvent(ev)
-	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
+	if receives(ev, sim.MsgCall) {
 		step.Code = r.lines[ev.Msg.Method]
 	}
 

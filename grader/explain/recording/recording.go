@@ -55,6 +55,8 @@ type span struct {
 	state    [][]host.Field // each server's variables before Steps[from]
 }
 
+func (s span) contains(step int) bool { return s.from <= step && step < s.to }
+
 // A Message is a request or a reply in flight between two nodes.
 type Message struct {
 	From, To int
@@ -105,7 +107,7 @@ func (r *Recording) State(n int) [][]host.Field {
 // spanOf returns a range of steps that contains step i, and whose variables are loaded. If there is none yet, it
 // repeats the run to load the variables.
 func (r *Recording) spanOf(i int) span {
-	if k := slices.IndexFunc(r.spans, func(s span) bool { return s.from <= i && i < s.to }); k >= 0 {
+	if k := slices.IndexFunc(r.spans, func(s span) bool { return s.contains(i) }); k >= 0 {
 		return r.spans[k]
 	}
 	r.loadSpan(i)

@@ -126,11 +126,18 @@ func (r *Recording) writesOf(step *Step, c Change) []tracedWrite {
 func lastChange(t *exectrace.Trace, server int, field string, to int) int {
 	at := -1
 	for _, v := range t.Variables {
-		if rest, ok := strings.CutPrefix(string(v), field); ok && (rest == "" || rest[0] == '.' || rest[0] == '[') {
+		if isWithin(v, field) {
 			at = max(at, t.Version(server, v, to).At)
 		}
 	}
 	return at
+}
+
+// isWithin reports whether v is the given field or a part of it. For example, "log[].Term" is within "log", but
+// "logSize" is not.
+func isWithin(v exectrace.Variable, field string) bool {
+	rest, ok := strings.CutPrefix(string(v), field)
+	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
 // eventsBefore returns how many of a step's events happened before a position in the execution trace.

@@ -244,7 +244,7 @@ func markRelevant(rows []grader.StateRow, f *grader.Failure) {
 		if row.Changed > 0 && f.Time-row.Changed < justBefore {
 			score += 2
 		}
-		if isNumber(row) || row.Values[0] == "true" || row.Values[0] == "false" {
+		if isNumber(row) || isBool(row.Values[0]) {
 			score++
 		}
 

@@ -93,6 +93,9 @@ type shardRequest struct {
 	fromLeader bool          // the reply came from a leader
 }
 
+// hasReply reports whether a replica group's reply is waiting for resolveReply. r may be nil.
+func (r *shardRequest) hasReply() bool { return r != nil && r.reply != nil }
+
 // Steps returns a ShardStep for each change in the shards' locations, or nil if no configuration was sent.
 func Steps(t *sim.Trace, types *payload.Types) []ShardStep {
 	if t.Header.GroupSize == 0 && !bytes.Contains(t.Header.Types, []byte(`"Groups"`)) {
@@ -159,7 +162,7 @@ func (s *shardTracker) watch(at int, r *sim.Record) {
 			}
 		}
 	case sim.RecRespond:
-		if request := s.requests[r.Node]; request != nil && request.reply != nil {
+		if request := s.requests[r.Node]; request.hasReply() {
 			s.resolveReply(at, request, true)
 		}
 	}
@@ -189,14 +192,12 @@ func (s *shardTracker) handleSend(at int, r *sim.Record) {
 	switch {
 	case from == 0 && m.Config != nil:
 		s.addConfig(at, m.Config)
-	case from >= firstGroup && s.groupOf(r.Peer) != 0 && m.hasData && s.requests[r.Peer] == nil:
-		// A replica group sends data, but neither to the controller (group 0) nor to a client that asked about a key.
-		// So the group is handing over shards.
+	case from >= firstGroup && s.movesShards(m, r.Peer):
 		for _, shard := range m.shardNumbers() {
 			s.setServing(at, from, shard, false)
 		}
 	case from == clientGroup:
-		if request := s.requests[r.Node]; request != nil && request.reply != nil && request.fromLeader {
+		if request := s.requests[r.Node]; request.hasReply() && request.fromLeader {
 			// The client sends another request after a leader's reply, so that reply was a rejection.
 			s.resolveReply(at, request, false)
 		}
@@ -211,8 +212,8 @@ func (s *shardTracker) handleReceive(at int, r *sim.Record, m *shardMessage) {
 	case to >= firstGroup && from == 0 && m.Config != nil:
 		// The controller (group 0) sends a configuration to a replica group.
 		s.applyConfig(at, to, s.configs[m.Config.Num])
-	case to >= firstGroup && from != 0 && m.hasData && s.requests[r.Peer] == nil:
-		// The group receives shard data. Ignore data that was sent before the group last gained or lost the shard.
+	case to >= firstGroup && s.movesShards(m, r.Peer):
+		// Ignore data that was sent before the group last gained or lost the shard.
 		for _, shard := range m.shardNumbers() {
 			if m.sent >= s.changedAt[[2]int{to, shard}] {
 				s.setServing(at, to, shard, true)
@@ -227,9 +228,16 @@ func (s *shardTracker) handleReceive(at int, r *sim.Record, m *shardMessage) {
 	}
 }
 
+// movesShards reports whether a message between a replica group and a peer hands over shards. Any data counts, unless
+// the peer is the controller (group 0), or a client that asked about a key.
+func (s *shardTracker) movesShards(m *shardMessage, peer int) bool {
+	return m.hasData && s.groupOf(peer) != 0 && s.requests[peer] == nil
+}
+
 // addConfig records a configuration that the controller sent, unless it is already known or malformed.
 func (s *shardTracker) addConfig(at int, c *Config) {
-	if s.configs[c.Num] != nil || len(c.Groups) == 0 || (s.newest != nil && len(c.Groups) != len(s.newest.Groups)) {
+	malformed := len(c.Groups) == 0 || (s.newest != nil && len(c.Groups) != len(s.newest.Groups))
+	if s.configs[c.Num] != nil || malformed {
 		return
 	}
 
@@ -333,7 +341,8 @@ func (c *Config) OwnerOf(shard int) int {
 
 // setServing records that a group starts or stops serving a shard.
 func (s *shardTracker) setServing(at, group, shard int, serves bool) {
-	if group < firstGroup || shard < 0 || shard >= len(s.serving) || slices.Contains(s.serving[shard], group) == serves {
+	exists := 0 <= shard && shard < len(s.serving) // the number may come from any field of a student's message
+	if group < firstGroup || !exists || slices.Contains(s.serving[shard], group) == serves {
 		return
 	}
 
@@ -429,9 +438,7 @@ func (c *Content) add(name string, v payload.Value) {
 		if n, err := strconv.Atoi(v.Text); isShardField && err == nil {
 			c.Shards = append(c.Shards, n)
 		}
-	case "bytes":
-		c.hasData = c.hasData || !v.Omitted
-	case "map":
+	case "bytes", "map":
 		c.hasData = c.hasData || !v.Omitted
 		for _, e := range v.Entries {
 			if isShardField {
