@@ -146,33 +146,7 @@ func (r *reader) ranInBranch(seg *segment, row row) bool {
 func (r *reader) provesBranch(at int) bool {
 	s := r.Statement(at)
 	jumpsToReturn := is[*ast.ReturnStmt](s) && !r.Marks[at].InBlock
-	return (s.LeavesTrace() || jumpsToReturn) && !r.mayBeSkipped(at)
-}
-
-// mayBeSkipped reports whether the statement at a position may be in the trace although it didn't run.
-//
-// The compiler can give the first instruction after an if statement a line number from inside a branch. That line then
-// appears in the trace even if the branch was skipped. Such a line shares its basic block with code that follows the
-// if statement. In an inlined function, that code may belong to the caller.
-func (r *reader) mayBeSkipped(at int) bool {
-	s := r.Statement(at)
-	if !is[*ast.IfStmt](s.Parent) {
-		return false
-	}
-
-	isPastJoin := func(other *exectrace.Statement) bool {
-		if other.Function == s.Function {
-			return other.Node.Pos() >= s.Parent.Node.End()
-		}
-		return slices.ContainsFunc(r.Statements, func(call *exectrace.Statement) bool {
-			return call.Function == other.Function && call.Call(s.Function.Name.Name) != nil
-		})
-	}
-	last := at
-	for continuesBlock(r.Trace, last+1) {
-		last++
-	}
-	return r.FindInBlock(last, isPastJoin) >= 0
+	return (s.LeavesTrace() || jumpsToReturn) && !r.MayBeSkipped(at)
 }
 
 // outcome returns "true" or "false" if s is an if statement whose condition provably had that value each time in seg.

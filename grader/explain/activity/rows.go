@@ -48,7 +48,7 @@ func (r *reader) shownRows(seg *segment, minLevel importance) (rows []row) {
 		continues := s == seg.waitedAt || (seg.isFirst && is[*ast.GoStmt](s))
 		repeated := i == 0 && len(seg.positions) > 1 && !s.Tests && continues
 		switch {
-		case repeated, r.mayBeSkipped(at):
+		case repeated, r.MayBeSkipped(at):
 		case r.cases.OnlyCompared(at):
 			// The compiler usually leaves no code on the first line of a switch, so the trace lacks that line.
 			add(s.Parent, at, read{s.Parent, at})

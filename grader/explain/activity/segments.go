@@ -43,9 +43,6 @@ func (seg *segment) involves(node int) bool {
 // goesTo reports whether a message, which may be nil, is addressed to the given node.
 func goesTo(message *sim.Record, node int) bool { return message != nil && message.Peer == node }
 
-// continuesBlock reports whether the trace goes on at a position, and in the same basic block as before it.
-func continuesBlock(t *exectrace.Trace, at int) bool { return at < len(t.Marks) && t.Marks[at].InBlock }
-
 // A splitter divides the statements of one node into segments.
 type splitter struct {
 	*exectrace.Trace
@@ -104,7 +101,7 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 // again in each iteration. The result is true if the statement at s.Marks[at] is written just above a loop that is
 // already running. `inside` is the statement that ran last in the same function.
 func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool {
-	for next := at + 1; inside != nil && continuesBlock(s.Trace, next); next++ {
+	for next := at + 1; inside != nil && next < len(s.Marks) && s.Marks[next].InBlock; next++ {
 		loop := s.Statement(next)
 		if isLoop(loop) && loop.Parent == s.Statement(at).Parent && isInside(inside, loop) {
 			return true
