@@ -10,6 +10,8 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
@@ -24,27 +26,41 @@ import (
 // Otherwise a save is missing. In that case, `confirmed` is the RPC in which the server acknowledged the value, or
 // nil.
 func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, wasSaved bool, confirmed *call) *finding {
-	at := s.at
 	if wasSaved {
-		lastSave := slices.Max(append(slices.Clip(s.saves), -1))
-		lines := func() []Line { return r.showAction(r.findRestore(s, v, at), r.findEncode(v, lastSave)) }
-		if s.savedInMake {
-			// The trace has no values until Make returns, so the server may have saved before it restored v.
-			return r.report(s, at, lines, "Server %d restarts without %v, which it had before a crash.",
-				"服务器 %d 重启后丢失了%v，而它崩溃前还有。", what)
-		}
-		return r.report(s, at, lines,
-			"Server %d restarts without %v, which it had when it last saved its state.",
-			"服务器 %d 重启后丢失了%v，而它最后一次保存状态时还有。", what)
+		return r.reportNotRestored(s, v, what)
 	}
 
-	return r.report(s, max(0, r.Version(s.id, v, c.old.at).At), func() []Line {
+	lines := func() []Line {
 		if confirmed != nil {
 			return append(r.showUnsaved(s, v, c.old.at), r.showAction(r.findAnswer(confirmed))...)
 		}
 		return r.showUnsaved(s, v, c.old.at)
-	}, "Server %d doesn't save %v, and loses it in a crash at %.3f s.",
-		"服务器 %d 没有保存%v，在 %.3f s 崩溃时把它丢失了。", what, r.seconds(r.bootOf(at)))
+	}
+	f := r.report(s, max(0, r.Version(s.id, v, c.old.at).At), lines,
+		"Server %d doesn't save %v, and loses it in a crash at %.3f s.",
+		"服务器 %d 没有保存%v，在 %.3f s 崩溃时把它丢失了。", what, r.seconds(r.bootOf(s.at)))
+	f.lost = v
+	return f.marking(func() *place.Place { return r.placeLastChange(s, v, c.old.at) })
+}
+
+// reportNotRestored reports that s restarts without a value that its variable v had at the last save.
+func (r ruleContext) reportNotRestored(s *server, v variable, what i18n.Text) *finding {
+	at := s.at
+	lastSave := slices.Max(append(slices.Clip(s.saves), -1))
+	lines := func() []Line { return r.showAction(r.findRestore(s, v, at), r.findEncode(v, lastSave)) }
+
+	var f *finding
+	if s.savedInMake {
+		// The trace has no values until Make returns, so the server may have saved before it restored v.
+		f = r.report(s, at, lines, "Server %d restarts without %v, which it had before a crash.",
+			"服务器 %d 重启后丢失了%v，而它崩溃前还有。", what)
+	} else {
+		f = r.report(s, at, lines, "Server %d restarts without %v, which it had when it last saved its state.",
+			"服务器 %d 重启后丢失了%v，而它最后一次保存状态时还有。", what)
+	}
+	f.lost = v
+	f.omission = func() *grader.Omission { return r.findOmission(s, v, at) }
+	return f.marking(func() *place.Place { return r.placeRestore(s, v, at) })
 }
 
 // diskAt decodes the save at index `at` of the trace. It can be ahead of the server's variables, because a server may
@@ -92,7 +108,8 @@ var termUnsaved = &rule{
 		if !r.mayHaveSavedTerm(s, term) {
 			r.report(s, at, func() []Line { return r.showUnsaved(s, r.Term, at) },
 				"Server %d sends a message in term %d, but it has not saved that term.",
-				"服务器 %d 在任期 %d 发出了消息，却还没有保存该任期。", term)
+				"服务器 %d 在任期 %d 发出了消息，却还没有保存该任期。", term,
+			).marking(func() *place.Place { return r.placeLastChange(s, r.Term, at) })
 		}
 	},
 }
@@ -181,14 +198,29 @@ var entryLost = &rule{
 			confirmed = p
 		}
 		inMemory := c.saved.log.Known && !c.saved.log.Lacks(l.index, l.term)
-		wasSaved := inMemory || r.observer.HasEntry(&c.disk, l.index, l.term)
+		onDisk := r.observer.HasEntry(&c.disk, l.index, l.term)
+		wasSaved := inMemory || onDisk
 		f := r.reportLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed)
 		f.term, f.lastIndex = c.old.term, l.index
 		f.isHarmless = r.harmlessIfRegained(s, l.index, l.term)
 		if !wasSaved {
 			f.latentRule = entryUnsaved
+		} else if !onDisk && !c.disk.Opaque {
+			blameSave(f)
 		}
 	},
+}
+
+// blameSave changes a result of reportNotRestored if the saved bytes seem to lack the value, for example because the log
+// was encoded too early. The restart is then not at fault: it gets no mark, and the save is quoted first.
+func blameSave(f *finding) {
+	restoreThenSave := f.lines
+	f.place = nil
+	f.lines = func() []Line {
+		lines := restoreThenSave()
+		slices.Reverse(lines)
+		return lines
+	}
 }
 
 // entryUnsaved detects a follower that acknowledges an entry before saving it.
@@ -198,11 +230,14 @@ var entryUnsaved = &rule{
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		lines := func() []Line { return append(r.showUnsaved(s, r.Named.Log, at), r.showAction(r.findAnswer(w.call))...) }
-		r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+		f := r.reportText(s, at, lines, w.What)
+		f.marking(func() *place.Place { return r.placeLastChange(s, r.Named.Log, at) })
+		f.isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	},
 }
 
-// logGap detects a save in which entries are missing between the snapshot and the start of the log.
+// logGap detects a save in which entries are missing between the snapshot and the start of the log. It has no place,
+// because the trace can't tell whether the log or the snapshot is the wrong one.
 var logGap = &rule{
 	name: string(observer.LogGap), topics: snapshots, hint: hintSaveSnapshot, needsRestart: true,
 	title: title{en: "Entries are missing between the snapshot and the log", zh: "快照与日志之间缺少条目"},
@@ -214,16 +249,16 @@ var logGap = &rule{
 		gap := now.log.Base > s.snapshotIndex+min(1, s.snapshotIndex)
 		if r.SameIndexes && readable && gap {
 			at := r.now
-			r.report(s, at, func() []Line { return r.showSnapshotSave(s, at) },
+			f := r.report(s, at, func() []Line { return r.showSnapshotSave(s, at) },
 				"Server %d saves a log that begins after index %d, with %v as its snapshot.",
-				"服务器 %d 保存的日志从索引 %d 之后开始，一起保存的快照却是%v。", now.log.Base, snapshotText(now.snapshot),
-			).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+				"服务器 %d 保存的日志从索引 %d 之后开始，一起保存的快照却是%v。", now.log.Base, snapshotText(now.snapshot))
+			r.aboutSnapshotData(f).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		lines := func() []Line { return r.showSnapshotSave(s, at) }
-		r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+		r.aboutSnapshotData(r.reportText(s, at, lines, w.What)).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	},
 }
 
@@ -233,15 +268,18 @@ var oldSnapshot = &rule{
 	title: title{en: "An older snapshot replaces a newer one", zh: "旧快照覆盖了新快照"},
 	onChange: func(r ruleContext, s *server, old state) {
 		if was := old.log.Base; r.logsKnown(s, old) && s.log.Base < was && was > 0 {
-			r.report(s, s.at, r.blameWrite(s, r.Layout.Base, allElements),
+			at := s.at
+			f := r.report(s, at, r.blameWrite(s, r.Layout.Base, allElements),
 				"Server %d moves the start of its log back from index %d to %d.",
-				"服务器 %d 把日志的起点从索引 %d 退回到了 %d。", was+1, s.log.Base+1,
-			).isHarmless = func() bool { return s.log.Base > was }
+				"服务器 %d 把日志的起点从索引 %d 退回到了 %d。", was+1, s.log.Base+1)
+			f.marking(func() *place.Place { return r.placeLastChange(s, r.Layout.Base, at) })
+			f.isHarmless = func() bool { return s.log.Base > was }
 		}
 	},
 }
 
-// wrongSnapshot detects a snapshot whose index is lost in a restart, or whose data doesn't belong to its index.
+// wrongSnapshot detects a snapshot whose index is lost in a restart, or whose data doesn't belong to its index. Wrong
+// data has no place: it is usually stale because an assignment is missing, and the code that sends it is correct.
 var wrongSnapshot = &rule{
 	name: string(observer.WrongSnapshot), topics: snapshots, hint: hintSaveSnapshot,
 	title: titleWrongSnapshot,
@@ -272,19 +310,20 @@ var wrongSnapshot = &rule{
 		if len(s.crashes) > 0 {
 			restarted = i18n.Sprintf(" It restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
 		}
-		r.report(s, r.now,
+		f := r.report(s, r.now,
 			func() []Line { return append(r.showSnapshotUpdate(s, c.Sent), r.showRequestField(c, "Data")...) },
 			"Server %d sends %v as the snapshot up to index %d.%v",
 			"服务器 %d 把%v当作截至索引 %d 的快照发了出去。%v", snapshotText(data), c.index(), restarted)
+		r.aboutSnapshotData(f)
 	},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		if m.isWrongSnapshot() {
 			at := r.now
-			r.report(s, at, func() []Line {
-				return append(r.showField(at, "Snapshot"), r.showSnapshotUpdate(s, at)...)
-			},
+			lines := func() []Line { return append(r.showField(at, "Snapshot"), r.showSnapshotUpdate(s, at)...) }
+			f := r.report(s, at, lines,
 				"Server %d hands its service %v as the snapshot up to index %d.",
 				"服务器 %d 把%v当作截至索引 %d 的快照交给了服务。", snapshotText(m.Data), m.index)
+			r.aboutSnapshotData(f)
 		}
 	},
 }

@@ -205,17 +205,22 @@ func (r *Restart) NotEncoded(v variable) *grader.Omission {
 	if slices.ContainsFunc(r.rows, mayHold) {
 		return nil
 	}
-	return r.encoder.omission(v, "%s returns without encoding %s.", "%s 没有编码 %s 就返回了。")
+	return r.encoder.omission(fieldOf(v), "%s returns without encoding %s.", "%s 没有编码 %s 就返回了。")
 }
 
 // NotAssigned returns the omission if v was encoded, and the decoding function has no code that assigns it. Otherwise
 // it returns nil.
 func (r *Restart) NotAssigned(v variable) *grader.Omission {
-	isEncoded := slices.ContainsFunc(r.rows, func(row row) bool { return row.source.overlaps(fieldOf(v)) })
-	if !isEncoded || !r.hasReturned || !r.neverAssigns(fieldOf(v)) {
+	i := slices.IndexFunc(r.rows, func(row row) bool { return row.source.overlaps(fieldOf(v)) })
+	if i < 0 || !r.hasReturned || !r.neverAssigns(fieldOf(v)) {
 		return nil
 	}
-	return r.decoder.omission(v, "%s returns without assigning %s.", "%s 没有给 %s 赋值就返回了。")
+	// Use the student's spelling, which may omit an embedded struct, unless that is the name of a larger struct.
+	name := fieldOf(v)
+	if source := r.rows[i].source; source[len(source)-1] == name[len(name)-1] {
+		name = source
+	}
+	return r.decoder.omission(name, "%s returns without assigning %s.", "%s 没有给 %s 赋值就返回了。")
 }
 
 // SnapshotNotRead returns the omission if a snapshot was saved, and the restart neither read it nor assigned v, which
@@ -230,31 +235,27 @@ func (r *Restart) SnapshotNotRead(v variable) *grader.Omission {
 		return nil
 	}
 	reader := newFunction(r.trace.Code, reads.Function, r.trace.ServerTypes[r.server])
-	return reader.omission(v, "%s returns without assigning %s.", "%s 没有给 %s 赋值就返回了。")
+	return reader.omission(fieldOf(v), "%s returns without assigning %s.", "%s 没有给 %s 赋值就返回了。")
 }
 
-// omission returns nil if f has no name for the server. The formats take the function and the variable.
-func (f *function) omission(v variable, en, zh string) *grader.Omission {
-	if f.server == "" || v == "" {
+// omission returns nil if the server or the field has no name. The formats take the function and the variable.
+func (f *function) omission(missing field, en, zh string) *grader.Omission {
+	if f.server == "" || missing[0] == "" {
 		return nil
 	}
 	file, _ := f.code.Position(f.decl.Pos())
-	name := f.spell(fieldOf(v))
+	name := f.spell(missing)
 	return &grader.Omission{File: file, Function: f.name(), Variable: name, What: i18n.Sprintf(en, zh, f.name(), name)}
 }
 
-// RestoresAsSaved reports whether v has the value that the saved bytes hold for it. Of a list, it compares the length.
-// If v is wrong nevertheless, it was wrong on the disk.
+// RestoresAsSaved reports whether the integer v has the value that the saved bytes hold for it. If v is wrong
+// nevertheless, it was wrong on the disk.
 func (r *Restart) RestoresAsSaved(v variable) bool {
 	restored := r.restored(v)
 	for i, row := range r.rows {
-		if row.encode == nil || !row.reaches(fieldOf(v)) || !r.describeMismatch(i).IsZero() {
-			continue
+		if row.reaches(fieldOf(v)) && r.describeMismatch(i).IsZero() {
+			return len(restored) == 1 && row.value.Text == strconv.FormatInt(restored[0], 10)
 		}
-		if v.IsList() {
-			return row.value.Kind == "slice" && len(row.value.Elems) == len(restored)
-		}
-		return len(restored) == 1 && row.value.Text == strconv.FormatInt(restored[0], 10)
 	}
 	return false
 }

@@ -114,11 +114,17 @@ func (r *Restart) ran(ok func(*statement) bool) bool {
 
 // findEncodes sets r.encoder, and returns the Encode calls that produced the saved bytes, or nil.
 func (r *Restart) findEncodes() []*call {
-	since := r.lastRecord(r.save-1, sim.RecSave)
+	// Other goroutines may save in between, so go back to the previous save of the same goroutine.
+	t := r.trace
 	var executed []*statement
-	for at := max(since, r.trace.GoroutineAt(r.save).First, 0); at < r.save; at++ {
-		if s := r.trace.Statement(at); s != nil && r.trace.Marks[at].Goroutine == r.trace.Marks[r.save].Goroutine {
+	for at := r.save - 1; at >= max(t.GoroutineAt(r.save).First, 0); at-- {
+		if t.Marks[at].Goroutine != t.Marks[r.save].Goroutine {
+			continue
+		}
+		if s := t.Statement(at); s != nil {
 			executed = append(executed, s)
+		} else if rec := t.Record(at); rec != nil && rec.Kind == sim.RecSave {
+			break
 		}
 	}
 	if slices.ContainsFunc(executed, readsState) {

@@ -100,7 +100,7 @@ func TestATableIsTrueOrAbsent(t *testing.T) {
 	g := golden.NewTranscript(t)
 	for _, m := range []mistake{
 		{name: "the sides agree", lost: "vote"},
-		{name: "not assigned", edits: []string{"rf.log = l", ""}, lost: log},
+		{name: "not assigned", edits: []string{"rf.log = l", "log.Print(l)"}, lost: log},
 		{name: "not assigned, but used", edits: []string{"rf.log = l", "rf.commit = l[0].Index"}, lost: log},
 		{name: "the assignment doesn't run", edits: []string{"rf.log = l", "if big {\nrf.log = l // skipped\n}"}, lost: log},
 		{name: "not assigned, and nothing is lost", edits: []string{"rf.log = l", ""}},

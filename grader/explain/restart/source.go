@@ -333,7 +333,10 @@ func (f *function) decodesState(executed []*statement) bool {
 // mayAssign reports whether f, or a function that it calls, has a statement that can change a field with one of the
 // given names.
 func (f *function) mayAssign(names []string) bool {
-	isField := func(e ast.Expr) bool { return slices.Contains(names, exectrace.LastName(e)) }
+	isField := func(e ast.Expr) bool {
+		name, isSelected := strings.CutPrefix(exectrace.Name(e), ".") // rf.log is a field, but log is a package
+		return isSelected && slices.Contains(names, name)
+	}
 	return f.code.FunctionsReaching(func(s *statement) bool {
 		assigns := slices.ContainsFunc(names, func(name string) bool { return s.Assigns("."+name) != nil })
 		takesAddress := exectrace.Has(s, func(u *ast.UnaryExpr) bool { return u.Op == token.AND && isField(u.X) })
@@ -341,7 +344,9 @@ func (f *function) mayAssign(names []string) bool {
 			method, ok := c.Fun.(*ast.SelectorExpr)
 			return ok && isField(method.X)
 		})
-		buildsStruct := exectrace.Has(s, func(pair *ast.KeyValueExpr) bool { return isField(pair.Key) })
+		buildsStruct := exectrace.Has(s, func(pair *ast.KeyValueExpr) bool {
+			return slices.Contains(names, exectrace.Name(pair.Key))
+		})
 		return assigns || takesAddress || callsMethod || buildsStruct
 	})[f.name()]
 }
