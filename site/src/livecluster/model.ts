@@ -35,7 +35,10 @@ export function failureHighlight({ line, code = [] }: QuotedCode): CodeHighlight
   const lines = [line ?? [], ...code.map((quote) => quote.lines)].flat();
   const spans = lines.map((l) => ({ file: l.file, from: l.line, to: l.line }));
   const panic = lines.find((l) => l.panics);
-  return spans[0] && { spans, notes: [], main: spans[0], explainsFailure: true, panic };
+  // Without a place, the editor still scrolls to the code that the report keeps in view.
+  const focus = line ? 0 : lines.findIndex((l) => l.isFocus);
+  const main = spans[focus] ?? spans[0];
+  return main && { spans, notes: [], main, explainsFailure: true, panic };
 }
 
 export class ProgramModel extends Model {

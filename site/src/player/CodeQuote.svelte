@@ -26,7 +26,7 @@
     return list;
   });
 
-  /** The line to read first may be correct, so its mark differs from that of a proven fault. */
+  /** Only a place has a mark. Its note says what the statement did. */
   function markOf(line: OpeningLine): string {
     if (line.panics) return '✗';
     return line.isPlace ? '▶' : '';
@@ -36,9 +36,6 @@
 <div class="quote">
   {#if quote.title}
     <div class="quiet">{quote.title[lang]}</div>
-  {/if}
-  {#if quote.legend}
-    <div class="quiet">{quote.legend[lang]}</div>
   {/if}
   {#each blocks as lines, i (i)}
     {@const { file, line, function: name, text, note } = lines.find((l) => l.isPlace) ?? lines[0]!}
@@ -67,7 +64,7 @@
             <span class="statement" role="paragraph">
               <code>{l.text}</code>
               {#if l.note}
-                <span class="quiet">{l.note[lang]}</span>
+                <span class:quiet={!l.isPlace}>{l.note[lang]}</span>
               {/if}
             </span>
           </div>

@@ -78,7 +78,7 @@
     <p class="sentence quiet">{texts.comparing}</p>
   {/if}
   {@render sentence(opening.conclusion)}
-  {#if cause?.what || code.length > 0}
+  {#if cause?.what || cause?.omission || code.length > 0}
     <div class="cause" class:proven={opening.proven}>
       {#if cause?.what}
         <p class="finding">
@@ -90,21 +90,29 @@
           {cause.what[lang]}
         </p>
       {/if}
+      {#if cause && opening.missing}
+        <p class="line">{opening.missing[lang]}</p>
+      {/if}
       {#each code as quote, i (i)}
         <CodeQuote {lang} {quote} {ongo} />
       {/each}
       {#each cause?.others ?? [] as other (other)}
-        {#each other.lines?.slice(0, 1) ?? [] as l (l)}
+        {@const near = other.omission ?? other.lines?.[0]}
+        {#if other.place || near}
           <p class="line" title={other.what?.[lang]}>
             {texts.sameStep}
-            <SourcePlace file={l.file} line={l.line} {ongo} />
+            {#if other.place}
+              <SourcePlace file={other.place.file} line={other.place.line} {ongo} />
+            {:else}
+              <code>{near?.function ?? near?.file}</code>
+            {/if}
           </p>
-        {/each}
+        {/if}
       {/each}
     </div>
   {/if}
   {#if opening.line && !code.some((quote) => quote.lines.some((l) => l.isPlace))}
-    <p class="line">{texts.code} <SourcePlace file={opening.line.file} line={opening.line.line} {ongo} /></p>
+    <p class="line">{texts.code} <SourcePlace file={opening.line.file} line={opening.line.line} {ongo} /> {opening.line.note?.[lang]}</p>
   {/if}
   {#if !searching}
     {@render sentence(opening.expected, texts.expected)}

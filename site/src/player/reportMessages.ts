@@ -36,7 +36,7 @@ const en = {
   comparing: 'Trying the reference Raft…',
   showMoment: 'Show this moment',
   printedBy: (server: string) => `What ${server} had printed at that step (last lines)`,
-  sameStep: 'The same mistake also occurs at',
+  sameStep: 'The same mistake also occurs in',
   code: 'Your code',
   quotedCode: 'Code',
   inFunction: (name: string) => `, in ${name}`,

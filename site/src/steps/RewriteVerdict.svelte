@@ -52,8 +52,9 @@
     const { lines, details } = brief;
     if (!lines || searching || !isWritten) return;
 
-    const line = lines.find((l) => l.isPlace) ?? lines[0]!;
-    untrack(() => oncause({ ...details.opening, line, code: [{ lines }] }));
+    // The failure's place may be in a function that the learner didn't write.
+    const line = lines.find((l) => l.isPlace);
+    untrack(() => oncause({ message: brief.sentence, ...(line && { line }), code: [{ lines }] }));
   });
 </script>
 

@@ -93,12 +93,14 @@ export function blamedCode({ exercise, lines, failure }: Blame, files: Files = {
 
   const { file } = exercise;
   const source = files[file]?.split('\n') ?? [];
+  const place = failure.cause?.place;
   const quoted = lines.map(({ line, role }) => ({
     file,
     line,
     text: source[line - 1]?.trim() ?? '',
-    panics: failure.property === 'No Panic' && failure.code === `${file}:${line}`,
     ...(role?.en && { note: role }),
+    ...(place?.file === file &&
+      place.line === line && { isPlace: true, panics: place.verb === 'panics', note: place.label }),
   }));
   return [{ lines: quoted }];
 }

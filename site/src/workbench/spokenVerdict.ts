@@ -37,10 +37,10 @@ export function spokenPlace(lang: Lang, place: { file?: string; line?: number } 
   return place?.file && place.line ? TEXTS[lang].place(place.file, place.line) : '';
 }
 
-/** Returns the first line of the code that a failure quotes, unless the failure names a better one. */
+/** Returns a failure's place, if it has one. Its other quoted lines may be bystanders. */
 export function placeOf({ line, code = [] }: Pick<Opening, 'line' | 'code'>): Opening['line'] {
   const quoted = code.flatMap((quote) => quote.lines);
-  return quoted.find((l) => l.isPlace) ?? line ?? quoted[0];
+  return quoted.find((l) => l.isPlace) ?? line;
 }
 
 export function spokenFailure(lang: Lang, headline: string, opening: Opening): string {

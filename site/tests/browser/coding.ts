@@ -173,7 +173,7 @@ export async function assertSameExplanation(page: Page, command: Result): Promis
   const places = await shown
     .locator('.quoted, .place')
     .evaluateAll((all) => all.map((e) => e.dataset['place'] ?? e.textContent));
-  const otherLines = (cause?.others ?? []).flatMap((other) => other.lines?.slice(0, 1) ?? []);
+  const otherLines = (cause?.others ?? []).flatMap((other) => other.place ?? []);
   // A row holds whole paths. The page may cut them, except for the lines of rank 1.
   const historyLines =
     keyHistory?.rows.flatMap((row) => row.lines ?? []).filter((l) => (l.rank ?? 1) === 1) ?? [];

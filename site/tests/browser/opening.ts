@@ -20,12 +20,12 @@ export async function assertOpeningVisible(
   const blocks = view.locator('> :not(.evidence)').filter({ visible: true });
   const visible = normalize((await blocks.allInnerTexts()).join(' '));
 
-  const { message, keyEvidence = [], cause, keyHistory, conclusion, evidence, code, property } = failure;
+  const { message, keyEvidence = [], cause, keyHistory, conclusion, evidence, property } = failure;
   const contradiction = keyHistory?.rows.find((row) => row.mark)?.mark;
   const sentences = [message, ...keyEvidence, cause?.what, contradiction ?? conclusion, evidence?.[0]];
-  const [first] = cause?.lines ?? [];
-  const place = first ? `${first.file}:${first.line}` : code;
-  for (const want of [...sentences.map((s) => s?.[lang]), place, property])
+  const place = cause?.place && `${cause.place.file}:${cause.place.line}`;
+  const aboutCode = [place, cause?.place?.label[lang], cause?.omission?.what[lang], cause?.lines?.[0]?.file];
+  for (const want of [...sentences.map((s) => s?.[lang]), ...aboutCode, property])
     if (want) assert.ok(visible.includes(normalize(want)), `"${want}" is not visible in: ${visible}`);
 
   assert.equal(

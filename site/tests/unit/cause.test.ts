@@ -95,6 +95,7 @@ test('the editor highlights the whole path, and only a panic is an error', () =>
     [7, new Set([3, 7]), undefined],
   );
   assert.equal(failureHighlight({ code: [{ lines: [first, { ...line, panics: true }] }] })!.panic?.line, 7);
+  assert.equal(failureHighlight({ code: [{ lines: [first, { ...line, isFocus: true }] }] })!.main.from, 7);
 });
 
 test('the steps that a service’s report quotes lead to its lines, and not to the handler in Raft', () => {
