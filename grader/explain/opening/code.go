@@ -137,7 +137,9 @@ func Code(f *grader.Failure, all bool) []Quote {
 	default:
 		quotes = slices.Concat(cut(cause, MaxQuoted, keepBare), cut(stall, math.MaxInt, keepBare))
 	}
-	return finish(quotes, causePlace(f.Cause), Focus(f, quotes))
+	quotes = finish(quotes, causePlace(f.Cause), Focus(f, quotes))
+	notePanic(quotes, f)
+	return quotes
 }
 
 // CauseCode is like Code, for a cause that belongs to no failure. c may be nil.

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/courseyear"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // PlaceOf returns the statement that the explanation of f is about, or nil.
@@ -45,13 +46,35 @@ func PlaceLine(p *grader.Place) *Line {
 	return l
 }
 
-// mark makes l the line of the place p. The label comes before the values, so that no view cuts it off.
+// mark makes l the line of the place p.
 func (l *Line) mark(p *grader.Place) {
 	l.IsPlace, l.Panics = true, p.Verb == grader.Panics
+	l.label(p.Label)
+}
+
+// label begins the note of l with a text, which replaces a role. The values follow, so that no view cuts the text off.
+func (l *Line) label(text i18n.Text) {
 	if l.hasValues {
-		l.Note = i18n.Sprintf("%v (%v)", "%v（%v）", p.Label, l.Note)
-	} else {
-		l.Note = p.Label
+		text = i18n.Sprintf("%v (%v)", "%v（%v）", text, l.Note)
+	}
+	l.Note = text
+}
+
+// notePanic labels the line at which f panics, if its cause is an earlier step. The line gets no mark, because the
+// explanation is about that step.
+func notePanic(quotes []Quote, f *grader.Failure) {
+	if p := PlaceOf(f); f.Property != string(check.NoPanic) || (p != nil && p.String() == f.Code) {
+		return
+	}
+
+	// The line may also have run earlier without a panic, so the label names the time.
+	label := i18n.Sprintf("panics at %.3f s", "在 %.3f s 发生 panic", float64(f.Time)/float64(sim.Second))
+	for _, q := range quotes {
+		for _, lines := range [][]Line{q.Lines, q.Whole} {
+			if i := slices.IndexFunc(lines, func(l Line) bool { return l.Place() == f.Code }); i >= 0 {
+				lines[i].label(label)
+			}
+		}
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/shell"
@@ -232,6 +233,9 @@ func (r *exerciseReport) writeFailure(w io.Writer) {
 	out := report.New(w, r.options)
 	if v.Cause != nil {
 		r.writeText(w, session.Printable(v.Cause.What.In(c.Lang)))
+		if missing := opening.Missing(v.Cause); !missing.IsZero() {
+			r.writeText(w, session.Printable(missing.In(c.Lang)))
+		}
 		for _, l := range v.Cause.Lines {
 			out.Text("  ", l.Place()+"  "+l.Text)
 		}
