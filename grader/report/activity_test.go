@@ -253,13 +253,27 @@ func TestTheMarkOfACutTakesNoRow(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, onlyFirstFailure(res)), `!resetElectionTimer`)
 }
 
-func TestAGuessAndAPanicHaveDifferentMarks(t *testing.T) {
+func TestOnlyAPlaceIsMarked(t *testing.T) {
 	res := withTests(7, 7)
 	f := report.FixFirst(res).Failure
-	f.Cause.Paths = []grader.Path{pathThrough("commit", 5, 9)}
+	c := f.Cause
+	c.Paths = []grader.Path{pathThrough("commit", 5, 9)}
+	c.Paths[0].Lines[2].Values = "rf.commit: 3→4"
 	f.Property, f.Code = "No Panic", "raft/a.go:9"
 
 	g := golden.NewTranscript(t)
-	g.Add("▶ at line 7, and ✗ at line 9", shortReport(res))
+	g.Add("a step at line 7 leads to a panic at line 9", shortReport(res))
 	g.Add("the same in ASCII", string(render(report.Options{ASCII: true}, res)))
+
+	c.Place = &grader.Place{File: "raft/a.go", Line: 9, Verb: grader.Panics, Label: i18n.Verbatim("panics")}
+	g.Add("the place is the panic", shortReport(res))
+
+	f.Property, f.Code, c.Place = "Log Matching", "", nil
+	g.Add("no place", shortReport(res))
+	checkReport(t, exported(report.FixFirst(res)), `!a.go:7`)
+
+	c.Omission = &grader.Omission{
+		File: "raft/a.go", Function: "commit", What: i18n.Verbatim("commit returns without assigning rf.log."),
+	}
+	g.Add("an omission", shortReport(res))
 }

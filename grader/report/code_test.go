@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 
-func TestOnlyAPanicProvesTheLineAtWhichAServerStopped(t *testing.T) {
+func TestAStopWithoutACauseIsQuotedWithoutAMark(t *testing.T) {
 	g := golden.NewTranscript(t)
 	source := fstest.MapFS{"a.go": {Data: []byte("stop()")}}
 	for _, f := range []grader.Failure{

@@ -60,12 +60,13 @@ func TestAShortServiceReportListsFailedExtraTests(t *testing.T) {
 	}
 }
 
-func TestARowTakesItsPlaceFromAHistoryWithASentence(t *testing.T) {
+func TestARowCitesOnlyThePlaceOfAHistory(t *testing.T) {
 	res := withTraits("wrong", "unknown timeout")
 	line := grader.KeyLine{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
 	res.Parts[0].Tests[1].Failure.KeyHistory = &grader.KeyHistory{Rows: []grader.KeyRow{{Lines: []grader.KeyLine{line}}}}
+	res.Parts[0].Tests[1].Failure.Conclusion = i18n.Verbatim("Server 1 lacks the value.")
 	checkReport(t, renderUnwrapped(report.Options{}, res), `test1 failed: symptom 1`, `!kv/a.go`)
 
-	res.Parts[0].Tests[1].Failure.Conclusion = i18n.Verbatim("Server 1 lacks the value.")
+	res.Parts[0].Tests[1].Failure.KeyHistory.Place = &grader.Place{File: "kv/a.go", Line: 7, Function: "Get"}
 	checkReport(t, renderUnwrapped(report.Options{}, res), `test1 failed: symptom 1 \(kv/a.go:7, in Get\)`)
 }

@@ -29,6 +29,9 @@ func withCauses(lines ...int) *grader.Result {
 				Kind: "wrong", Title: i18n.New("First wrong step", "第一个错误步骤"),
 				What:  i18n.Verbatim(strings.Repeat("It commits. ", 10)),
 				Lines: slices.Repeat([]grader.CauseLine{line}, 3), Prints: []string{"a", "b", "c"},
+				Place: &grader.Place{
+					File: line.File, Line: n, Verb: grader.Assigns, Label: i18n.New("assigns rf.commit", "给 rf.commit 赋值"),
+				},
 			}
 		}
 		part.Name = test.Part

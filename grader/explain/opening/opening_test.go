@@ -24,12 +24,14 @@ func parse(t *testing.T, fields string) *grader.Failure {
 
 const (
 	wrongStep = `"cause": {"kind": "wrong", "title": "A rule is broken", "what": "votes twice", "server": 2,
-		"lines": [{"file": "raft/vote.go", "line": 7}]}`
+		"place": {"file": "raft/vote.go", "line": 7, "verb": "assigns"}, "lines": [{"file": "raft/vote.go", "line": 7}]}`
 	panics     = `"property": "No Panic", "code": "my lab/a:b.go:3"`
 	answer     = `"keyHistory": {"rows": [{"lines": [{"file": "a.go", "line": 3, "text": "return data[key]"}]}]}`
 	lostAppend = `"kind": "safety", "property": "Lost Update", "servers": 3, "history": [
 		{"id": 4, "client": "C1", "return": 10, "operation": "Append(\"k\", \"<1.5>\")"},
 		{"id": 9, "client": "C0", "return": 20, "operation": "Get(\"k\")"}]`
+
+	placedAnswer = `"keyHistory": {"place": {"file": "a.go", "line": 3, "verb": "returns"}}`
 )
 
 func TestChoices(t *testing.T) {
@@ -62,19 +64,14 @@ func TestChoices(t *testing.T) {
 		{"unknown variables", `"unread": ["no log"]`, evidence, "[[no log]  []]"},
 		{"no variables before a panic", `"kind": "fault", "unread": ["no log"]`, evidence, "[[]  []]"},
 		{"the cause's line before a panic's", wrongStep + ", " + panics, line, "[raft/vote.go 7 false]"},
-		{"a panic's line", panics, line, "[my lab/a:b.go 3 true]"},
-		{"a line that only waits", `"property": "No Deadlock", "code": "a.go:3"`, line, "[a.go 3 false]"},
-		{"no line from a history that a stall replaces", `"cause": {"kind": "stall"}, "activity": [{"paths": [{}]}],
-			"keyHistory": {"rows": [{"lines": [{"file": "a.go", "line": 3, "text": "refuse()"}]}]}`, line, "<nil>"},
-		{"no line from a history that finds nothing", answer, line, "<nil>"},
-		{"the line of a history's fact", answer + `, "conclusion": "lacks x"`, line, "[a.go 3 false]"},
-		{"no line from code that the fact is not about", `"conclusion": "refuses", "keyHistory": {"rows": [
-			{"lines": [{"file": "a.go", "line": 3, "text": "install()", "rank": 2}]}]}`, line, "<nil>"},
-		{"no line from a service's cause without a sentence", `"servers": 1,
-			"cause": {"kind": "stall", "lines": [{"file": "lock.go", "line": 3}]}`, line, "<nil>"},
-		{"no line in the Raft of a busy service", `"property": "Work", "servers": 3, "code": "raft/a.go:3"`, line, "<nil>"},
-		{"the line of a busy service", `"property": "Work", "servers": 3, "code": "kv/a.go:3"`, line, "[kv/a.go 3 false]"},
-		{"a malformed place", `"code": "12"`, line, "<nil>"},
+		{"a panic's place", panics + `, "cause": {"place": {"file": "a.go", "line": 3, "verb": "panics"}}`, line, "[a.go 3 true]"},
+		{"no line from a stack", panics, line, "<nil>"},
+		{"no line from a quote", `"cause": {"what": "waits", "lines": [{"file": "a.go", "line": 3}]}`, line, "<nil>"},
+		{"no line from a history's code", answer + `, "conclusion": "lacks x"`, line, "<nil>"},
+		{"a history's place", placedAnswer, line, "[a.go 3 false]"},
+		{"no line from a history that a stall replaces",
+			placedAnswer + `, "cause": {"kind": "stall"}, "activity": [{"paths": [{}]}]`, line, "<nil>"},
+		{"no line from a history for a cause's sentence", placedAnswer + `, "cause": {"what": "votes twice"}`, line, "<nil>"},
 		{"no line from a hint", `"hints": ["see raft/log.go:3"]`, line, "<nil>"},
 		{"a proof", wrongStep, proven, "true"},
 		{"a guess", `"cause": {"kind": "unrelated"}`, proven, "false"},
@@ -93,6 +90,66 @@ func TestChoices(t *testing.T) {
 	} {
 		if got := fmt.Sprint(c.part(ForPage(parse(t, c.failure)))); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+func TestSubject(t *testing.T) {
+	for _, c := range []struct{ name, failure, want string }{
+		{"a panic", panics, "my lab/a:b.go:3"},
+		{"a history that finds nothing", answer, ""},
+		{"a history's fact", answer + `, "conclusion": "lacks x"`, "a.go:3"},
+		{"code that the fact is not about", `"conclusion": "refuses", "keyHistory": {"rows": [
+			{"lines": [{"file": "a.go", "line": 3, "text": "install()", "rank": 2}]}]}`, ""},
+		{"a service's cause without a sentence", `"servers": 1,
+			"cause": {"kind": "stall", "lines": [{"file": "lock.go", "line": 3}]}`, ""},
+		{"the Raft of a busy service", `"property": "Work", "servers": 3, "code": "raft/a.go:3"`, ""},
+		{"a busy service", `"property": "Work", "servers": 3, "code": "kv/a.go:3"`, "kv/a.go:3"},
+	} {
+		if got := Place(parse(t, c.failure)); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestAPlaceIsMarkedOnceAndNeverCut(t *testing.T) {
+	const (
+		place = `"place": {"file": "a.go", "line": 3, "time": 20, "label": "skips x"}`
+		line  = `"file": "a.go", "line": 3, "text": "if ok {", "rank": 9, "isDetail": true`
+		other = `{"file": "a.go", "line": 2, "text": "step()", "rank": 1}`
+		twice = `[{"time": 10, "lines": [` + other + `, {` + line + `, "values": "false"}]},
+			{"time": 20, "lines": [` + other + `, {` + line + `, "values": "true"}]}]`
+	)
+
+	for name, failure := range map[string]string{
+		"a cause":   `"cause": {` + place + `, "paths": ` + twice + `}`,
+		"a history": `"keyHistory": {` + place + `, "rows": ` + twice + `}`,
+	} {
+		page := ForPage(parse(t, failure))
+		var notes []string
+		for _, l := range Lines(append(page.Opening.Code, page.HistoryCode...)) {
+			if l.IsPlace {
+				notes = append(notes, l.Note.En)
+			}
+		}
+		if got, want := fmt.Sprint(notes), "[skips x (true)]"; got != want {
+			t.Errorf("%s: the marked lines have the notes %s, want %s", name, got, want)
+		}
+	}
+}
+
+func TestAStoredResultGetsOnlyThePlaceOfAPanic(t *testing.T) {
+	const lines = `"lines": [{"file": "a.go", "line": 3}]`
+	for failure, want := range map[string]bool{
+		`"property": "No Panic", "code": "a.go:3", "cause": {"kind": "stop", ` + lines + `}`: true,
+		`"property": "No Panic", "code": "a.go:9", "cause": {"kind": "stop", ` + lines + `}`: false,
+		`"property": "No Panic", "code": "a.go:3", "cause": {"what": "cuts", ` + lines + `}`: false,
+		`"property": "Work", "code": "a.go:3", "cause": {"kind": "stop", ` + lines + `}`:     false,
+	} {
+		test := grader.TestResult{Failure: parse(t, failure)}
+		test.Upgrade()
+		if got := Of(test.Failure).Line; (got != nil) != want {
+			t.Errorf("%s: got the place %v, want one: %t", failure, got, want)
 		}
 	}
 }
