@@ -42,7 +42,7 @@ func (c *Commands) ReplayCommand() *cobra.Command {
 		Long: c.Tr(`Repeat one run exactly: a .zip file from grade --save, or a .star script. Without DIR, a
 .zip file runs the server it contains, and a script runs the current folder.
 
-Name DIR to run the code there. Any edit changes the timing, so if the saved seed passes,
+Name DIR to run the code there. A fix can change the timing, so if the saved seed passes,
 replay tries more seeds until one fails. --seeds sets their number, and --json tries
 none without it. The exit code is 1 if a run fails, and 0 if all pass.
 
@@ -51,7 +51,7 @@ repeats the test's first failing run.`,
 			`原样重现一次运行：grade --save 写出的 .zip 文件，或 .star 脚本。省略 DIR 时，.zip 文件运行它
 自带的服务器，脚本运行当前文件夹。
 
-给出 DIR 时改用那里的代码。任何改动都会改变时序，所以如果保存的种子通过了，replay 会继续尝试
+给出 DIR 时改用那里的代码。修复可能改变时序，所以如果保存的种子通过了，replay 会继续尝试
 其他种子，遇到失败就停止。--seeds 指定种子的数量；使用 --json 时，只有给出 --seeds 才会
 尝试其他种子。有运行失败时退出码为 1，全部通过时为 0。
 
@@ -206,7 +206,10 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 		name: file, program: program, test: tr, failure: r, fromFile: true, savedServer: r.Kind != "" && len(dirs) == 0,
 	}
 	if !p.savedServer {
-		p.testsCommand = g.withFlags("grade --seeds 20")
+		p.searchCommand = g.withFlags("grade --seeds 20")
+		if seed, ok := r.HuntSeed(); ok { // the tests may never show a bug that took a hunt to find
+			p.searchCommand = g.withFlags(fmt.Sprint("grade hunt --seed ", seed))
+		}
 	}
 	if p.savedServer && !f.replacesSavedSeed() {
 		p.repeatedHash = tr.Runs[0].Hash
@@ -373,9 +376,9 @@ type replayOutcome struct {
 	fromFile    bool               // the run was saved, and not selected by name
 	savedServer bool               // program came from the saved file, and not from a folder
 
-	repeatedHash string            // the hash of the saved server's run with the saved seed, or ""
-	testsCommand string            // runs the lab's tests on the folder; set if fromFile is, but not savedServer
-	passedFirst  *grader.RunResult // the first run, if it passed and another seed failed
+	repeatedHash  string            // the hash of the saved server's run with the saved seed, or ""
+	searchCommand string            // repeats the tests or the hunt on the folder; set if fromFile is, but not savedServer
+	passedFirst   *grader.RunResult // the first run, if it passed and another seed failed
 }
 
 // conclusion says what was run and found. It never calls a bug fixed, because no number of passing runs proves that.
@@ -399,8 +402,8 @@ func (p *replayOutcome) conclusion() i18n.Text {
 			"%d 次运行通过，用的是保存的服务器。要运行你自己的代码，请指定它的文件夹。", runs)
 	case p.failure.Scenario() != nil:
 		return i18n.Sprintf("Runs that passed: %d. A script depends on exact timing, so it can miss a bug "+
-			"after any edit. Run the tests too, with: %s",
-			"%d 次运行通过。脚本依赖精确的时序，任何改动都可能让它错过错误。请再运行测试：%s", runs, p.testsCommand)
+			"after an edit. Search for the bug again with: %s",
+			"%d 次运行通过。脚本依赖精确的时序，改动代码后它可能错过错误。请再查找一次：%s", runs, p.searchCommand)
 	case p.fromFile && runs > 1:
 		return i18n.Sprintf("%v A rare bug can still be there. To search longer, use --seeds %d.",
 			"%v罕见的错误可能仍然存在。要继续查找，请使用 --seeds %d。", advice.PassedRuns(runs), min(10*runs, maxSeeds))
