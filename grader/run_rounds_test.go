@@ -44,7 +44,8 @@ func TestFailureNamesItsRound(t *testing.T) {
 				tests = strings.Replace(tests, `c.fail("Recovery", "the end")`, "", 1)
 			}
 			p, run := firstRunOf(t, tests)
-			out, err := p.Run(t.Context(), run)
+			explained := new(explainedRuns)
+			out, err := explained.watch(p).Run(t.Context(), run)
 			if err != nil || out.Failure == nil {
 				t.Fatalf("got %+v, %v; want a failure", out, err)
 			}
@@ -55,12 +56,8 @@ func TestFailureNamesItsRound(t *testing.T) {
 			if out.Run.OnlyRound != c.onlyRound {
 				t.Errorf("the report shows a run with only round %d, want %d", out.Run.OnlyRound, c.onlyRound)
 			}
-			noted := false
-			for _, e := range out.Failure.Evidence {
-				noted = noted || strings.Contains(e.En, "fresh cluster")
-			}
-			if noted != c.needsOthers {
-				t.Errorf("evidence %v, want a note about a fresh cluster: %v", out.Failure.Evidence, c.needsOthers)
+			if got := explained.simulations[0].PassesAlone; got != c.needsOthers {
+				t.Errorf("PassesAlone = %v, want %v", got, c.needsOthers)
 			}
 
 			again, err := p.Repeat(t.Context(), run, out)
@@ -90,7 +87,8 @@ func TestAnotherRoundWithTheSameNumberIsIgnored(t *testing.T) {
 	for name, fails := range map[string]string{"it passes": "fault == 2", "it fails too": "number == 2"} {
 		t.Run(name, func(t *testing.T) {
 			p, run := firstRunOf(t, strings.Replace(shiftingRounds, "FAILS", fails, 1))
-			out, err := p.Run(t.Context(), run)
+			explained := new(explainedRuns)
+			out, err := explained.watch(p).Run(t.Context(), run)
 			if err != nil || out.Failure == nil {
 				t.Fatalf("got %+v, %v; want a failure", out, err)
 			}
@@ -98,10 +96,8 @@ func TestAnotherRoundWithTheSameNumberIsIgnored(t *testing.T) {
 			if want := "it broke. This is fault 2."; out.Failure.Message.En != want || out.Run.OnlyRound != 0 {
 				t.Errorf("got %q with only round %d, want %q in the whole run", out.Failure.Message, out.Run.OnlyRound, want)
 			}
-			for _, e := range out.Failure.Evidence {
-				if strings.Contains(e.En, "fresh cluster") {
-					t.Errorf("got the note %q about a round that was not repeated", e)
-				}
+			if explained.simulations[0].PassesAlone {
+				t.Error("PassesAlone is set for a round that was not repeated")
 			}
 		})
 	}

@@ -71,8 +71,7 @@ func TestRaftIsNamedOnlyWithEvidence(t *testing.T) {
 		{"a stall without a cause", grader.Failure{Violation: grader.Violation{Property: string(check.ClientProgress)}}, false},
 	} {
 		result := &grader.TestResult{Failure: &c.failure}
-		notePassOnReference(result, 3)
-		if got := c.failure.Evidence != nil; got != c.want {
+		if got := !notePassOnReference(result, 3).Text.IsZero(); got != c.want {
 			t.Errorf("%s: a pass on the reference Raft gets a note is %t, want %t", c.name, got, c.want)
 		}
 		if advice := comparisonAdvice(result).En; strings.Contains(advice, "your Raft") != c.want {
@@ -87,11 +86,10 @@ func TestOnlyTheSameFailureOnTheReferenceRaftPointsToTheService(t *testing.T) {
 		Violation: grader.Violation{Property: string(check.ClientProgress)},
 		Facts:     grader.Facts{StuckOperation: 1},
 	}
-	for onReference, want := range map[*grader.Failure]int{&slow: 1, &stuck: 0} {
+	for onReference, want := range map[*grader.Failure]bool{&slow: true, &stuck: false} {
 		result := &grader.TestResult{Failure: new(slow)}
-		noteFailureOnReference(result, onReference)
-		if got := result.Failure.KeyEvidence; len(got) != want {
-			t.Errorf("stuck operation %d: got %v, want %d notes", onReference.StuckOperation, got, want)
+		if got := noteFailureOnReference(result, onReference); got.IsKey != want {
+			t.Errorf("stuck operation %d: got %v, want that there is a note is %t", onReference.StuckOperation, got, want)
 		}
 	}
 }

@@ -52,8 +52,8 @@ type watcher struct {
 }
 
 // Explain implements grader.Watcher.
-func (w *watcher) Explain(out *grader.Outcome, s *grader.Simulation) {
-	if f := out.Failure; f != nil {
+func (w *watcher) Explain(run *grader.RunResult, f *grader.Failure, s *grader.Simulation) {
+	if f != nil {
 		add(w.program.Lab(), f, w.examine(f.Violation, s))
 		return
 	}
@@ -61,7 +61,7 @@ func (w *watcher) Explain(out *grader.Outcome, s *grader.Simulation) {
 	for i, v := range s.Harmless {
 		if v.Stack != "" && findsCauses(w.program.Lab()) {
 			// A passing run has no place for the note about a failed analysis.
-			new(diagnosis.Findings).Guard(func() { out.Run.Harmless[i].Cause = w.causeOfHarmless(v).Stored() })
+			new(diagnosis.Findings).Guard(func() { run.Harmless[i].Cause = w.causeOfHarmless(v).Stored() })
 		}
 	}
 }

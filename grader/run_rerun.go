@@ -1,0 +1,51 @@
+package grader
+
+import (
+	"context"
+
+	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/sim"
+)
+
+// A Rerun repeats a run whose result is known, only to observe it.
+type Rerun struct {
+	Test *script.Test
+	Run  *RunResult
+
+	// Wrap, if not nil, returns the factory to use instead of `servers`. `fuel` returns their work so far.
+	Wrap func(servers sim.Factory, fuel func() int64) sim.Factory
+	// Watch receives each simulator event.
+	Watch func(*sim.Record)
+	// Done ends the run by returning true. It is also called between events, because a server can compute for a long
+	// time without producing one.
+	Done func() bool
+}
+
+// Rerun performs r, and returns the fuel that the servers used.
+func (p *Program) Rerun(ctx context.Context, r Rerun) int64 {
+	t, run := r.Test, r.Run
+	factory, fuel := p.start(ctx, Run{t.Part.Name, t.Name, run.Seed}, defaultRunFuel(t))
+	if r.Wrap != nil {
+		factory = r.Wrap(factory, fuel)
+	}
+
+	config := script.RunConfig{
+		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, OnlyRound: run.OnlyRound, KillAt: run.KillAt,
+		Factory: factory, Watch: []sim.Watcher{&rerunWatcher{r}},
+		Cancelled: func() bool { return r.Done() || ctx.Err() != nil },
+	}
+	// A run that passed, or failed only for Kill, may have continued past violations that the course's tester cannot see.
+	if run.Status == Passed || run.KillAt != 0 {
+		config.Tolerate = p.unseenChecks(t)
+	}
+	p.runTest(t, config)
+	return fuel()
+}
+
+type rerunWatcher struct{ rerun Rerun }
+
+func (w *rerunWatcher) Watch(r *sim.Record) {
+	if !w.rerun.Done() {
+		w.rerun.Watch(r)
+	}
+}
