@@ -28,6 +28,7 @@ func (r *Report) writeBrief(t *grader.TestResult) {
 	f := t.Failure
 	s := r.sectionsOf(f, false)
 	r.writeCode(f, s.code)
+	r.writeEncoding(f)
 	r.writeClues(f, s)
 
 	r.printf("\n")

@@ -176,8 +176,10 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 	}
 
 	words := r.render(func(r *Report) {
+		r.writeEncoding(f) // it counts as words, so that it stays on the screen
 		r.printf("\n")
 		r.writeFailureWords(res, p)
+		r.writeRelatedRace(res, f)
 		r.writeWithheldNames(failuresOf(res))
 		r.writeHints(f)
 		r.writeRemark()

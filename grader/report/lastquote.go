@@ -83,14 +83,17 @@ func (r *Report) fitAbove(words string, f *grader.Failure, quotes []opening.Quot
 	}
 	q := &quotes[len(quotes)-1]
 	at := indexOfFocus(q.Lines)
-	fits := func() bool {
+	fits := func(lines []opening.Line) bool {
 		// The row of the heading stands for that of the shell's prompt.
-		rest := opening.Quote{Lines: q.Lines[at:], Whole: q.Lines[at:], Sends: q.Sends}
+		rest := opening.Quote{Lines: lines, Whole: lines, Sends: q.Sends}
 		code := r.render(func(r *Report) { r.writeCode(f, []opening.Quote{rest}) })
 		return r.countRows(strings.TrimPrefix(code, "\n")+words) <= r.opts.Ending.Rows
 	}
+	if at < 0 || !fits(q.Lines[at:at+1]) {
+		return quotes // the reader has to scroll anyway, so a cut would only lose lines
+	}
 
-	for at >= 0 && len(q.Lines) > at+1 && !fits() {
+	for len(q.Lines) > at+1 && !fits(q.Lines[at:]) {
 		cut := q.Lines[len(q.Lines)-1]
 		q.Lines = q.Lines[:len(q.Lines)-1]
 		q.Lines[at].AlsoRan = slices.Concat([]string{strconv.Itoa(cut.Line)}, q.Lines[at].AlsoRan)

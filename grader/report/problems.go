@@ -246,6 +246,7 @@ func (r *Report) writeFailureWords(res *grader.Result, p ranking.Problem) {
 func (r *Report) explainProblem(res *grader.Result, p ranking.Problem) {
 	if p.Example != nil {
 		r.writeFailureWords(res, p)
+		r.writeRelatedRace(res, p.Example.Failure)
 		r.writeBrief(p.Example)
 		return
 	}

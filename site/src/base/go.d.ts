@@ -174,6 +174,23 @@ export interface Omission {
   what: Text;
 }
 
+export interface EncodingRow {
+  encoded?: string;
+  value?: string;
+  decoded?: string;
+  assigned?: string[];
+  differs?: boolean;
+}
+
+export interface Encoding {
+  encoder: string;
+  decoder: string;
+  saved: number;
+  restarted: number;
+  rows: EncodingRow[];
+  difference: Text;
+}
+
 export interface CauseLine {
   file: string;
   line: number;
@@ -194,6 +211,8 @@ export interface Cause {
   what?: Text;
   place?: Place;
   omission?: Omission;
+  lost?: string;
+  encoding?: Encoding;
   lines?: CauseLine[];
   paths?: CodePath[];
   stack?: string;

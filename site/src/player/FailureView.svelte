@@ -5,6 +5,7 @@
   import type { Opening, Text } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import CodeQuote from './CodeQuote.svelte';
+  import EncodingTable from './EncodingTable.svelte';
   import { causeCode } from './cause.ts';
   import type { BriefFailure } from './decodedRun.ts';
   import { asSentence, formatSeconds } from './format.ts';
@@ -96,6 +97,9 @@
       {#each code as quote, i (i)}
         <CodeQuote {lang} {quote} {ongo} />
       {/each}
+      {#if cause?.encoding}
+        <EncodingTable {lang} encoding={cause.encoding} />
+      {/if}
       {#each cause?.others ?? [] as other (other)}
         {@const near = other.omission ?? other.lines?.[0]}
         {#if other.place || near}
@@ -112,7 +116,11 @@
     </div>
   {/if}
   {#if opening.line && !code.some((quote) => quote.lines.some((l) => l.isPlace))}
-    <p class="line">{texts.code} <SourcePlace file={opening.line.file} line={opening.line.line} {ongo} /> {opening.line.note?.[lang]}</p>
+    <p class="line">
+      {texts.code}
+      <SourcePlace file={opening.line.file} line={opening.line.line} {ongo} />
+      {opening.line.note?.[lang]}
+    </p>
   {/if}
   {#if !searching}
     {@render sentence(opening.expected, texts.expected)}
