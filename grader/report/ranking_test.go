@@ -82,7 +82,7 @@ func TestTheReportReplacesTheEarlyCause(t *testing.T) {
 	run := r.Start(&out, true)
 	run.FirstCause(&res.Parts[0].Tests[1])
 	early := out.String()
-	checkReport(t, early, `part0/test1 fails`, `It commits`, `raft/a.go:2\n +2 │ rf.commit`)
+	checkReport(t, early, `part0/test1 fails`, `It commits`, `raft/a.go:2\n +▶ +2 │ rf.commit`)
 
 	run.Stop()
 	r.Result(res)

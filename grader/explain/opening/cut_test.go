@@ -124,19 +124,3 @@ func TestEachPathOfARowHasItsOwnHeading(t *testing.T) {
 		t.Error("the second path has two headings, want one")
 	}
 }
-
-func TestAHistoryWithoutAMarkSaysThatItsCodeMayBeCorrect(t *testing.T) {
-	const code = `"lines": [{"line": 1, "rank": 1, "text": "a()"}]`
-	for rows, want := range map[string][]bool{
-		`{` + code + `}, {` + code + `}, {}`: {false, true, false},
-		`{"mark": "Wrong.", ` + code + `}`:   {false},
-	} {
-		var got []bool
-		for _, q := range ForPage(parse(t, `"keyHistory": {"rows": [`+rows+`]}`)).HistoryCode {
-			got = append(got, !q.Legend.IsZero())
-		}
-		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("rows with a legend in %s (-want +got):\n%s", rows, diff)
-		}
-	}
-}

@@ -104,7 +104,11 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 
 	var shown strings.Builder
 	report.New(&shown, report.Options{}).Brief(failed)
-	if want := "same mistake also occurs at " + cause.Others[0].Lines[0].Place(); !strings.Contains(shown.String(), want) {
+	other := cause.Others[0].Lines[0].Function
+	if p := cause.Others[0].Place; p != nil {
+		other = p.String()
+	}
+	if want := "same mistake also occurs in " + other; !strings.Contains(shown.String(), want) {
 		t.Errorf("want %q:\n%s", want, &shown)
 	}
 	if c := redact.Lines(failed).Failure.Cause; c.Others != nil {

@@ -30,7 +30,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			`in readPersist .* 37 │ .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
 		{"vote-cleared-later", "raft", "election/(many|duels)", `54 │ rf.votedFor = nobody`, `decides`},
 		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `has panicked.* Stack .*sender.*replication.go:120`,
-			`eadlock|start reading`},
+			`eadlock|▶`},
 		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
 			`in sendEntries .*rf.sendTo\(peer\).* in sendTo .* in entry.*✗ 186 │.*` +
 				` server 0's .*nextIndex\[0\] \d→0 \(\S*replication.go:171\)`, `snapshot|Stack`},

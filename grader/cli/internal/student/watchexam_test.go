@@ -80,7 +80,7 @@ func TestShortenedQuoteKeepsTheMistake(t *testing.T) {
 			})
 		}
 		lines[mistake].Text = "mistake()"
-		lines[mistake].IsPlace = true
+		lines[mistake].IsPlace, lines[mistake].IsFocus = true, true
 
 		for rows := 4; rows <= maxFailureRows; rows++ {
 			quote := fitQuote(lines, rows, report.Options{Width: 80})
