@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -36,10 +37,8 @@ func (d *Debugger) Open() string {
 		writeLine(&b, "  %-6s %s  %s  %s", number, formatTime(e.Time), e.What.In(d.lang), e.Code)
 	}
 	b.WriteString(d.formatFailure() + d.formatCause())
-	if f.Cause != nil {
-		for _, l := range f.Cause.Lines {
-			writeLine(&b, "  %s  %s%s", l.Place(), l.Text, formatComment(l.Role.In(d.lang)))
-		}
+	for _, l := range opening.MarkedLines(f.Cause) {
+		writeLine(&b, "  %s  %s%s", l.Place(), l.Text, formatComment(l.Note.In(d.lang)))
 	}
 
 	d.current = d.openingStep()
@@ -67,6 +66,9 @@ func (d *Debugger) formatCause() string {
 	}
 	if !c.What.IsZero() {
 		text = i18n.Sprintf("%v: %v", "%v：%v", text, c.What)
+	}
+	if missing := opening.Missing(c); !missing.IsZero() {
+		text = i18n.Sprintf("%v %v", "%v%v", text, missing)
 	}
 	return strings.Map(spaceIfUnprintable, text.In(d.lang)) + "\n"
 }

@@ -8,7 +8,7 @@
 // # What a report shows
 //
 // Real code has several bugs, and only a repair can tell whether two failures share one. So the default report lists
-// failures and counts no bugs. It explains the first row, and gives each other one its place and a command. Warnings
+// failures and counts no bugs. It explains the first row, and gives each other one a sentence and a command. Warnings
 // follow the failures. A verbose report explains every row.
 //
 // A file is read from the top, so a report begins with the first row. A terminal keeps only its last lines, so the
@@ -16,8 +16,8 @@
 // command and the verdict.
 //
 // A guess would look like knowledge, so a report leaves out what it doesn't know. It always shows the check's message.
-// It names a mistake only if that is proven, and a place only if the analysis found one. Even then, the grader can't
-// prove which line is wrong, so the quoted code is a path to read.
+// It names a mistake only if that is proven, and marks or cites a line only if it is a [grader.Place]. The label
+// next to that line says what it did. The grader can't prove which line to edit, so the other code is a path to read.
 //
 // # Untrusted text
 //

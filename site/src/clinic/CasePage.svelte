@@ -101,9 +101,9 @@
     model.failureMessage = propertyAnswered ? message : '';
     return model;
   });
-  /** The executed lines, with the editor's file name. The legend would say that the bug may be in other code. */
+  /** The executed lines, with the editor's file name. */
   const quotes = $derived(
-    study.code.map(({ legend: _, ...quote }) => ({
+    study.code.map((quote) => ({
       ...quote,
       lines: quote.lines.map((line) => ({ ...line, file: clinicCase.file })),
     })),

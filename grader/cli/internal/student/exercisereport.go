@@ -240,7 +240,7 @@ func (r *exerciseReport) writeFailure(w io.Writer) {
 			out.Text("  ", l.Place()+"  "+l.Text)
 		}
 	} else if f.Code != "" {
-		out.Text("  ", f.Code)
+		out.Text("  ", c.Tr("The top of the stack trace: %s", "调用栈的栈顶：%s", f.Code))
 	}
 }
 
