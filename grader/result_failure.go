@@ -83,6 +83,10 @@ type Violation struct {
 	// calls. It is absent unless the failure is about the operations of a service.
 	History []check.Operation `json:"history,omitempty"`
 
+	// JudgedOperation is the ID of the client's operation whose result or duration the check rejected. It is absent if
+	// the check judged something else, or if the operation never returned (see StuckOperation).
+	JudgedOperation uint64 `json:"judgedOperation,omitempty"`
+
 	// Test is the line that the test script had reached, such as "election.star:12". It is absent if no line applies,
 	// for example if the test failed only because of the setting enforce_advice.
 	Test string `json:"test,omitempty"`

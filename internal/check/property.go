@@ -143,6 +143,9 @@ type Violation struct {
 	// OperationID is the Operation.ID of the client operation that timed out. It is 0 for all other violations,
 	// because IDs begin at 1.
 	OperationID uint64
+	// JudgedID is the Operation.ID of the operation whose result or duration the check rejected, or 0. If several
+	// operations contradict each other, it is the one that returned last.
+	JudgedID uint64
 }
 
 // Operation is an operation that a client sent to a service. Times are virtual.

@@ -51,7 +51,7 @@ def move_every_shard(c, low, high, boundary):
         "Shard Assignment",
         text("Move did not give each shard to the group that was asked for", "Move 没有把每个分片交给指定的组"),
         expected = str(wanted),
-        found = str(config.shards),
+        found = str(config.shards), judges = ["Move"],
     )
 
 def each_client_adds_a_group(c, add):
@@ -136,5 +136,5 @@ def minimal(c):
             "Shard Assignment",
             text("%s has moved too many shards", "%s 移动的分片太多", op),
             expected = text("at most %d", "最多 %d 个", allowed),
-            found = str(moves),
+            found = str(moves), judges = [op],
         )

@@ -95,6 +95,7 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 	}
 
 	r.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: n, ID: o.ID, Data: []byte(o.ResultText())})
+	r.running.lastResult = o.ID
 	if v := checkResult(); v != nil {
 		return r.failOperation(v)
 	}
@@ -393,6 +394,7 @@ func (r *runner) mAsk(a call) (starlark.Value, error) {
 	if err := r.invoke(o, within, append([]string{o.Key}, texts...)...); err != nil {
 		return nil, err
 	}
+	r.answeredAsks = append(r.answeredAsks, o)
 
 	var results []starlark.Value
 	for _, text := range o.Results {

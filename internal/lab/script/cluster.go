@@ -393,6 +393,9 @@ func (r *runner) mSpawn(a call) (starlark.Value, error) {
 		if _, err := r.wait(sim.Never, func() bool { return th.done }); err != nil {
 			return nil, err
 		}
+		if th.lastResult != 0 {
+			r.running.lastResult = th.lastResult
+		}
 		if th.value == nil {
 			return starlark.None, nil
 		}

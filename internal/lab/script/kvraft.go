@@ -83,9 +83,11 @@ func (r *runner) clerkCall(o *history.Operation, within duration, texts ...strin
 	}
 
 	if v := o.CheckError(); v != nil {
+		v.JudgedID = o.ID
 		return r.violate(v)
 	}
 	if v := r.putLoops.add(o); v != nil {
+		v.JudgedID = o.ID
 		return r.violate(v)
 	}
 	return nil
@@ -198,6 +200,7 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 	}
 
 	r.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: o.Client, ID: o.ID, Data: []byte(o.ResultText())})
+	r.running.lastResult = o.ID
 	if v := checkResult(); v != nil {
 		return nil, r.failOperation(v)
 	}

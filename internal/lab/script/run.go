@@ -202,6 +202,10 @@ type thread struct {
 
 	// adviceOnly is true while the thread executes an assertion whose failure must not fail the test.
 	adviceOnly bool
+
+	// lastResult is the ID of the operation whose result the thread has just got, from a client or from a thread that
+	// it joined. It is 0 once the thread has waited for anything else, because its next check is then about that wait.
+	lastResult uint64
 }
 
 // A runner holds the state of one run.
@@ -242,6 +246,7 @@ type runner struct {
 	// The remaining fields are used only in labs with a service.
 	history         *history.History
 	lastOperationID uint64
+	answeredAsks    []*history.Operation    // the calls of c.ask, in the order of their returns
 	queues          map[int]*operationQueue // by client; created when the test first calls the client with wait = False
 	clerks          map[int]*clientClerks   // by client
 	heldLocks       map[clientLock]bool
@@ -562,6 +567,7 @@ func (r *runner) wait(until sim.Time, cond func() bool) (bool, error) {
 	if until < sim.Never {
 		r.cluster.At(until, func() {})
 	}
+	th.lastResult = 0
 	th.ready = func() bool { return r.cluster.Now() >= until || cond() }
 	if !th.yield(struct{}{}) {
 		return false, errEnded
@@ -695,6 +701,9 @@ func (r *runner) finish() {
 	outcome.WrongSteps = r.observer.WrongSteps()
 	if v := outcome.Violation; v != nil && v.Property == check.ExactlyOnce && v.History == nil {
 		v.History = r.history.DoubledAppend()
+	}
+	if v := outcome.Violation; v != nil && len(v.History) > 0 {
+		v.JudgedID = slices.MaxFunc(v.History, func(a, b check.Operation) int { return cmp.Compare(a.Return, b.Return) }).ID
 	}
 	outcome.Strikes = r.listTargetedFaults()
 	if v := outcome.Violation; v != nil && check.KindOf(v.Property) == check.Engine {

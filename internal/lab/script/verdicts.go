@@ -133,6 +133,9 @@ func (r *runner) mBudget(a call) (starlark.Value, error) {
 	}
 	v := m.Violation(p)
 	v.Period = r.measurementPeriod()
+	if p == check.ClientProgress { // other budgets limit the costs of many operations
+		v.JudgedID = r.running.lastResult
+	}
 	return nil, r.violate(v)
 }
 
@@ -200,6 +203,23 @@ type failedCheck struct {
 	message, expected, found textValue
 	server                   int
 	logs                     logsValue
+	judges                   *starlark.List // the names of operations of c.ask, or nil
+}
+
+// judgedOperation returns the ID of the operation that the check is about, or 0. By default, that is the one whose result
+// the thread has just got. But a check of the balance reads the result of a Query, and judges the last Join or Leave.
+func (b *failedCheck) judgedOperation(r *runner) uint64 {
+	if b.judges == nil {
+		return r.running.lastResult
+	}
+
+	names := slices.Collect(b.judges.Elements())
+	for _, o := range slices.Backward(r.answeredAsks) {
+		if slices.Contains(names, starlark.Value(starlark.String(o.Key))) {
+			return o.ID
+		}
+	}
+	return r.running.lastResult
 }
 
 func (b *failedCheck) violate(r *runner) error {
@@ -208,7 +228,7 @@ func (b *failedCheck) violate(r *runner) error {
 		return err
 	}
 	return r.violate(&check.Violation{
-		Property: p, Server: b.server, Peer: -1,
+		Property: p, Server: b.server, Peer: -1, JudgedID: b.judgedOperation(r),
 		Message: b.message.Text, Expected: b.expected.Text, Found: b.found.Text, Logs: b.logs.comparison,
 	})
 }
@@ -216,7 +236,7 @@ func (b *failedCheck) violate(r *runner) error {
 func (r *runner) mFail(a call) (starlark.Value, error) {
 	failure := failedCheck{server: -1}
 	err := a.unpack("property", &failure.property, "message", &failure.message, "server?", &failure.server,
-		"expected?", &failure.expected, "found?", &failure.found, "logs?", &failure.logs)
+		"expected?", &failure.expected, "found?", &failure.found, "logs?", &failure.logs, "judges?", &failure.judges)
 	if err != nil {
 		return nil, err
 	}
@@ -227,7 +247,8 @@ func (r *runner) mExpect(a call) (starlark.Value, error) {
 	var cond condition
 	failure := failedCheck{server: -1}
 	err := a.unpack("condition", &cond, "property", &failure.property, "message", &failure.message,
-		"server?", &failure.server, "expected?", &failure.expected, "found?", &failure.found)
+		"server?", &failure.server, "expected?", &failure.expected, "found?", &failure.found,
+		"judges?", &failure.judges)
 	if err != nil {
 		return nil, err
 	}
