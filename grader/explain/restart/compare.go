@@ -97,7 +97,7 @@ func (r *Restart) findDifference(lost []variable) (int, i18n.Text) {
 
 	for _, v := range lost {
 		if o := r.NotEncoded(v); o != nil {
-			return -1, o.What
+			return -1, i18n.Sprintf("None of the values comes from %s.", "其中没有来自 %s 的值。", o.Variable)
 		}
 	}
 	return -1, i18n.Text{}

@@ -264,10 +264,14 @@ func (f *function) setterIn(s *statement, local string) (setter *function, param
 		return nil, ""
 	}
 	setter = f.methodIn(c)
-	if setter == nil || len(setter.decl.Type.Params.List[0].Names) == 0 {
+	if setter == nil {
 		return nil, ""
 	}
-	return setter, setter.decl.Type.Params.List[0].Names[0].Name
+	parameters := setter.decl.Type.Params.List
+	if len(parameters) != 1 || len(parameters[0].Names) != 1 {
+		return nil, ""
+	}
+	return setter, parameters[0].Names[0].Name
 }
 
 // declares reports whether the body of f declares a variable.
