@@ -335,6 +335,7 @@ var unreadableSnapshot = &rule{
 	title: title{en: "The service can't read the saved snapshot", zh: "服务无法读取已保存的快照"},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		if saved := r.findUnreadableSnapshot(s); saved >= 0 && r.isOutOfOrder(s, m) {
+			// The place of the mistake is wherever the bytes came from, which the trace doesn't record.
 			r.report(s, r.now, func() []Line { return r.showAction(r.findInGoroutine(saved, isSave)) },
 				"Server %d restarts with a saved snapshot that its service never passed to Snapshot, and can't read.",
 				"服务器 %d 重启时，已保存的快照不是服务传给 Snapshot 的数据，服务无法读取。")
