@@ -21,8 +21,8 @@ func historyLines(f *grader.Failure) (lines []Line) {
 
 // The numbers of lines that a history quotes.
 const (
-	focusLines  = 8 // for the row that explains the failure, which is the last one with code
-	sourceLines = 4 // for an earlier row, which is the change behind a wrong answer
+	focusLines  = 8 // for the row that a sentence is about, and for the last row with code
+	sourceLines = 4 // for another row, such as the change behind a wrong answer
 )
 
 // RowCode returns the code that row i of a history quotes.
@@ -44,9 +44,11 @@ func FocusRow(h *grader.KeyHistory, focus string) (int, Quote) {
 
 func rowCode(h *grader.KeyHistory, i int, focus string) (code Quote) {
 	paths := rowPaths(h.Rows[i])
-	room := focusLines
-	if slices.ContainsFunc(h.Rows[i+1:], func(row grader.KeyRow) bool { return rowPaths(row) != nil }) {
-		room = sourceLines
+	isSubject := slices.ContainsFunc(Lines(paths), func(l Line) bool { return l.rank == 1 })
+	isLast := !slices.ContainsFunc(h.Rows[i+1:], func(row grader.KeyRow) bool { return rowPaths(row) != nil })
+	room := sourceLines
+	if isSubject || isLast {
+		room = focusLines
 	}
 
 	var place *grader.Place

@@ -84,7 +84,9 @@ func TestChoices(t *testing.T) {
 		{"the cause's server", wrongStep, labels, "[2 0 [0.000 s A rule is broken]]"},
 		{"missing code", wrongStep + `, "unfinished": true`, labels, "[]"},
 		{"a wrong answer", lostAppend, labels, `[-1 9 [answered C0's Get the result lacks "<1.5>"]]`},
-		{"a result that a script rejects", `"kind": "safety", "servers": 3, "property": "Lost Update"`, labels, "[-1 0 [gave the last result]]"},
+		{"a result that a script rejects", `"kind": "safety", "servers": 3, "property": "Lost Update", "judgedOperation": 5`,
+			labels, "[-1 5 [gave the rejected result]]"},
+		{"no judged operation", `"kind": "safety", "servers": 3, "property": "Lost Update"`, labels, "[]"},
 		{"a check of no result", `"kind": "safety", "servers": 3, "property": "Election Safety"`, labels, "[]"},
 		{"a clerk's mistake", lostAppend + `, "cause": {"title": "Wrong", "server": 3}`, labels, "[3 0 [0.000 s Wrong]]"},
 	} {

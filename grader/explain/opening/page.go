@@ -28,10 +28,10 @@ type Failure struct {
 // A Label marks a node on the stage from a given time on.
 type Label struct {
 	Time sim.Time `json:"time"`
-	// Node is the marked node. -1 stands for the server that answered the operation that returned at Time. Only the
-	// trace tells which server that was.
+	// Node is the marked node. -1 stands for the server that answered Operation. Only the trace tells which server
+	// that was.
 	Node int `json:"node"`
-	// Operation is the ID of that operation, or 0 if the failure doesn't name it.
+	// Operation is the ID of that operation, or 0 for the operation that returned at Time.
 	Operation uint64 `json:"operation,omitempty"`
 	// Lines is the text. A crowded stage shows only the last line.
 	Lines []i18n.Text `json:"lines"`
@@ -83,10 +83,9 @@ func labels(f *grader.Failure) []Label {
 		if o := f.History[LastOperation(f)]; o.Return >= 0 {
 			list = append(list, answerLabel(f, o))
 		}
-	case slices.Contains(resultProperties, check.Property(f.Property)):
-		// The test's script has rejected a result, which it usually does as soon as the operation returns.
-		text := i18n.New("gave the last result", "给出了最后一个结果")
-		list = append(list, Label{Time: f.Time, Node: -1, Lines: []i18n.Text{text}})
+	case f.JudgedOperation != 0 && slices.Contains(resultProperties, check.Property(f.Property)):
+		text := i18n.New("gave the rejected result", "给出了被拒绝的结果")
+		list = append(list, Label{Time: f.Time, Node: -1, Operation: f.JudgedOperation, Lines: []i18n.Text{text}})
 	}
 
 	if c != nil && c.Server >= 0 {

@@ -236,6 +236,7 @@ export interface StoredFailure {
   found?: Text;
   logs?: LogComparison;
   history?: ClientOperation[];
+  judgedOperation?: number;
   test?: string;
   source?: string;
   replay?: string;

@@ -84,7 +84,7 @@ test('the stage also marks an answer that the test’s own check rejects', async
   await page.press('.raftlab-player', 'End');
   // No server fails in this test, so the leader has answered.
   const leader = await page.locator('.stage .node.leader').getAttribute('data-node');
-  assert.deepEqual(await nodesLabelled(page, /gave the last result/), [`S${leader}`]);
+  assert.deepEqual(await nodesLabelled(page, /gave the rejected result/), [`S${leader}`]);
   const captions = await page.locator('.client .say').allTextContents();
   assert.equal(captions.filter(Boolean).length, 1);
   await page.close();
