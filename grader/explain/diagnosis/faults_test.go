@@ -7,6 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // The cause lists the panicking line and its caller. It omits the frame outside the student's code (kit.go), and the
@@ -55,5 +56,49 @@ func TestOnlyAStackProvesThatTheHolderWaits(t *testing.T) {
 		if got := holderRole(code, stack, Line{CauseLine: grader.CauseLine{File: "a.go", Line: 4}}); got.En != want {
 			t.Errorf("%q: got %q, want %q", stack, got.En, want)
 		}
+	}
+}
+
+func TestOnlyAPanicOrAnExitHasAPlaceInItsStack(t *testing.T) {
+	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte("package a\nfunc f() { g() }")}})
+	for broken, want := range map[check.Property]grader.Verb{
+		check.NoPanic: grader.Panics, check.NoExit: grader.Exits, check.NoBusyLoop: "",
+	} {
+		var got grader.Verb
+		if p := Stopped(code, broken, "f()\n\ta.go:2", 0, 0).Place; p != nil {
+			got = p.Verb
+		}
+		if got != want {
+			t.Errorf("%s: got the verb %q, want %q", broken, got, want)
+		}
+	}
+}
+
+// The trace lists the inlined wrapper before its call, so the waiting goroutine seems to get past Lock.
+func TestAGoroutineThatWaitsInAWrapperIsNotTheHolder(t *testing.T) {
+	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(`package a
+		func (rf *Raft) acquire() {
+			rf.mu.Lock()
+		}
+		func (rf *Raft) vote() {
+			rf.acquire()
+			rf.voted = true
+			return
+		}
+		func (rf *Raft) follow() {
+			rf.acquire()
+			rf.release()
+		}`)}})
+	recorder := exectrace.NewRecorder(code, 1, sim.Never, 1000)
+	for _, lines := range [][]int{{6, 3, 7, 8}, {3, 11}} {
+		g := exectrace.Script(recorder, 0)
+		for _, line := range lines {
+			g.Execute(code.At("a.go", line))
+		}
+	}
+
+	c := Deadlock(recorder.Trace(), "Mutex held for 5 us by a.acquire at a.go:3", 0)
+	if want := "On server 0, vote returns without releasing its lock."; c == nil || c.What.En != want {
+		t.Errorf("got %+v, want %q", c, want)
 	}
 }

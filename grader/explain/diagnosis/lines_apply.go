@@ -113,13 +113,15 @@ func (r *replay) showMissedCommit(c *call) []Line {
 // ignoresCommit, it accepts a variable that was only guessed from its name.
 func (r *replay) lacksCommit(s *server, c *call) bool {
 	commit := r.Named.Commit
-	return c.To == s.id && commit != "" && r.Number(s.id, commit, r.now) < committedBy(c)
+	if c == nil || commit == "" {
+		return false
+	}
+	return c.To == s.id && r.Number(s.id, commit, r.now) < committedBy(c)
 }
 
-// showMissedApply is for a server that doesn't apply the entries that request c marks as committed. It returns the
-// server's last commit, and its applier's last line.
-func (r *replay) showMissedApply(s *server, c *call) []Line {
-	index := committedBy(c)
+// showMissedApply is for a server that doesn't apply the committed entries up to an index. It returns the server's last
+// commit, and its applier's last line. c is the request that marks the entries as committed, or nil.
+func (r *replay) showMissedApply(s *server, c *call, index int64) []Line {
 	commit := r.Named.Commit
 	applied := r.Named.Applied
 

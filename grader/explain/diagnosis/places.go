@@ -121,29 +121,27 @@ func (r *replay) markRequestField(c *call, field string) placeFinder {
 	return func() *place.Place { return r.placeRequestField(c, field) }
 }
 
-// storedSnapshotTerm returns the term that a server has stored for the last entry of its snapshot, and the variable
-// that holds it. That is a separate variable, or else the log's first element. v is "" if the program has neither.
-func (r *replay) storedSnapshotTerm(server, at int) (term int64, v variable) {
-	if v := r.Named.SnapshotTerm; v != "" {
-		return r.Number(server, v, at), v
+// findWrongSnapshotTerm looks for another term than `want` that a server has stored for the last entry of its snapshot.
+// Programs keep that term in a separate variable, in the log's first element, or in both. v is "" if neither is wrong.
+func (r *replay) findWrongSnapshotTerm(server, at int, want int64) (v variable, term int64) {
+	if want <= 0 {
+		return "", 0
 	}
+	if v := r.Named.SnapshotTerm; v != "" && r.Number(server, v, at) != want {
+		return v, r.Number(server, v, at)
+	}
+
 	log, elements := r.stateAt(server, at).log, r.Version(server, r.Named.Log, at).Value
-	if log.Known && len(elements) == len(log.Terms)+1 {
-		return elements[0], r.Named.Log
+	hasDummy := log.Known && len(elements) == len(log.Terms)+1
+	if hasDummy && elements[0] != want {
+		return r.Named.Log, elements[0]
 	}
-	return 0, ""
+	return "", 0
 }
 
-// hasWrongSnapshotTerm reports whether a server has stored another term than `want` for its snapshot's last entry.
-func (r *replay) hasWrongSnapshotTerm(server, at int, want int64) bool {
-	term, v := r.storedSnapshotTerm(server, at)
-	return v != "" && want > 0 && term != want
-}
-
-// placeSnapshotTerm returns the statement that stored the term of a server's snapshot when its log was last cut. The
-// result is nil if that step didn't assign the variable.
-func (r *replay) placeSnapshotTerm(server, at int) *place.Place {
-	_, v := r.storedSnapshotTerm(server, at)
+// placeSnapshotTerm returns the statement that stored a snapshot's term in v when the server's log was last cut. The
+// result is nil if that step didn't assign v.
+func (r *replay) placeSnapshotTerm(server int, v variable, at int) *place.Place {
 	moved := r.findChange(server, r.Layout.Base, allElements, at)
 	if moved < 0 {
 		return nil
@@ -159,10 +157,9 @@ func (r *replay) placeSnapshotTerm(server, at int) *place.Place {
 // markLogTerm returns a placeFinder for a wrong entry term in request c. The parameters are those of blameLogTerm.
 func (r *replay) markLogTerm(c *call, want int64, inSnapshot bool) placeFinder {
 	return func() *place.Place {
-		stored, _ := r.storedSnapshotTerm(c.From, c.Sent)
-		onlyPassesItOn := inSnapshot && r.hasWrongSnapshotTerm(c.From, c.Sent, want) && stored == c.logTerm()
-		if onlyPassesItOn {
-			return r.placeSnapshotTerm(c.From, c.Sent)
+		v, stored := r.findWrongSnapshotTerm(c.From, c.Sent, want)
+		if onlyPassesItOn := inSnapshot && v != "" && stored == c.logTerm(); onlyPassesItOn {
+			return r.placeSnapshotTerm(c.From, v, c.Sent)
 		}
 		return r.placeRequestField(c, c.request.LogTerm.Name())
 	}

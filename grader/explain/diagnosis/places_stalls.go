@@ -4,7 +4,6 @@ package diagnosis
 // in the code that should have taken it. places.go explains the conventions.
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 
@@ -133,18 +132,18 @@ func (r *replay) markVoteCount(c *call) placeFinder {
 // placeMissedCommit is for a leader that doesn't commit, although the reply to `ack` has completed a majority. `quoted`
 // is the condition that the report quotes, or -1.
 func (r *replay) placeMissedCommit(ack *call, quoted int) *place.Place {
-	commits := assignmentTo(r.Named.Commit)
-	// A later execution may only be about a failed call, so the handling of that very reply comes first.
-	p := r.placeSkip(r.afterReply(ack), commits)
-	if p == nil || r.Statement(p.At()) == r.Statement(quoted) {
-		return cmp.Or(place.Skips(r.Trace, quoted, commits), p)
+	// The quoted execution may be a later one, which only handles a failed call. It counts if it does the same.
+	p := r.placeUpdate(r.afterReply(ack), r.Named.Commit)
+	inQuote := r.placeUpdate(r.onServer(ack.From, quoted, r.StepEnd(quoted)), r.Named.Commit)
+	if p == nil || r.Statement(p.At()) == r.Statement(inQuote.At()) {
+		return inQuote
 	}
 	return p
 }
 
-// placeMissedApply is for a server that doesn't apply the entries that request c marks as committed.
-func (r *replay) placeMissedApply(s *server, c *call) *place.Place {
-	index, commit, applied := committedBy(c), r.Named.Commit, r.Named.Applied
+// placeMissedApply is for a server that doesn't apply committed entries. The parameters are those of showMissedApply.
+func (r *replay) placeMissedApply(s *server, c *call, index int64) *place.Place {
+	commit, applied := r.Named.Commit, r.Named.Applied
 	switch {
 	case r.lacksCommit(s, c):
 		return r.placeUpdate(r.inHandler(c), commit)

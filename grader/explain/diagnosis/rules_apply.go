@@ -211,7 +211,7 @@ var commitIgnored = &rule{
 			r.report(s, at, func() []Line { return r.showMissedCommit(c) },
 				"Server %d accepts a request which says that entry %d is committed, but its %s stays at %d.",
 				"服务器 %d 接受的请求表明条目 %d 已经提交，它的 %s 却停在 %d。", committedBy(c), nameOf(r.Commit), s.commit,
-			).marking(func() *place.Place { return r.placeMissedApply(s, c) }).isHarmless = never
+			).marking(func() *place.Place { return r.placeUpdate(r.inHandler(c), r.Commit) }).isHarmless = never
 		}
 	},
 }
@@ -221,11 +221,29 @@ var notApplied = &rule{
 	name: "not-applied", topics: stuck, hint: hintApplier,
 	title: title{en: "A committed entry isn't applied", zh: "已提交的条目没有被应用"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
-		if c, at := r.findUnapplied(s); c != nil && !r.ignoresCommit(s, c) {
-			r.report(s, at, func() []Line { return r.showMissedApply(s, c) },
+		report := func(c *call, index int64, at int) {
+			r.report(s, at, func() []Line { return r.showMissedApply(s, c, index) },
 				"Server %d knows that entry %d is committed, but its service gets no further than index %d.",
-				"服务器 %d 知道条目 %d 已经提交，但它的服务一直停在索引 %d。", committedBy(c), s.applied,
-			).marking(func() *place.Place { return r.placeMissedApply(s, c) }).isHarmless = never
+				"服务器 %d 知道条目 %d 已经提交，但它的服务一直停在索引 %d。", index, s.applied,
+			).marking(func() *place.Place { return r.placeMissedApply(s, c, index) }).isHarmless = never
+		}
+
+		switch c, at := r.findUnapplied(s); {
+		case c == nil && r.withholdsOwnCommit(s):
+			report(nil, s.commit, r.Version(s.id, r.Commit, r.now).At)
+		case c != nil && !r.ignoresCommit(s, c):
+			report(c, committedBy(c), at)
 		}
 	},
+}
+
+// withholdsOwnCommit reports whether leader s committed a command at least longWait milliseconds ago, and hasn't applied
+// it. No request shows that commit if the leader's heartbeats name no entry.
+func (r *replay) withholdsOwnCommit(s *server) bool {
+	canApply := r.SameIndexes && !r.renumbers && !s.servicePaused
+	isCommand := s.log.Has(s.commit) && s.log.Command(s.commit) != 0
+	if !s.leads || !canApply || !isCommand {
+		return false
+	}
+	return s.commit > s.applied && r.age(r.Version(s.id, r.Commit, r.now).At) >= longWait
 }

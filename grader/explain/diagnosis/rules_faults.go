@@ -8,7 +8,6 @@ package diagnosis
 // goroutines follow, separated by blank lines. A trace position is an index into the execution trace.
 
 import (
-	"cmp"
 	"go/ast"
 	"regexp"
 	"slices"
@@ -163,7 +162,11 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	c.addLines(r.show(holderRole(t.Code, c.Stack, reached), last))
 	c.addLines(lockLines)
 	c.spots[0].IsFinal = true
-	c.setPlace(cmp.Or(place.WaitsToSend(t.Code, c.Stack, server, t.Time(last)), r.placePendingCall(last)))
+	if r.Statement(last).Sends() {
+		c.setPlace(place.WaitsToSend(t.Code, c.Stack, server, t.Time(last)))
+	} else {
+		c.setPlace(r.placePendingCall(last))
+	}
 	return c
 }
 
@@ -224,8 +227,8 @@ func isLockWrapper(code *exectrace.Code, function *ast.FuncDecl) bool {
 	return strings.Contains(strings.ToLower(function.Name.Name), "lock") || !slices.ContainsFunc(code.Statements, doesMore)
 }
 
-// placePendingCall returns the statement at a position if it is a goroutine's last one, and waits for the reply to an
-// RPC.
+// placePendingCall returns the call of an RPC that a goroutine has sent after the last statement that the trace lists
+// for it.
 func (r *replay) placePendingCall(last int) *place.Place {
 	for _, q := range slices.Backward(r.Requests) {
 		if q.From >= 0 && q.Sent > last && r.Marks[q.Sent].Goroutine == r.Marks[last].Goroutine {

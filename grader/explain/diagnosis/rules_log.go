@@ -287,8 +287,8 @@ var leaderRefused = &rule{
 		}, "Server %d refuses the %s of its leader, server %d, although their logs agree up to index %d, where the request begins.",
 			"服务器 %d 拒绝了领导者（服务器 %[3]d）的 %[2]s，但直到请求开始处的索引 %[4]d，两者的日志都一致。", c.Method, c.From, index)
 		f.withLink(s.id, c.From).delaying(s).marking(func() *place.Place {
-			if atSnapshot && r.hasWrongSnapshotTerm(s.id, c.Arrived, term) {
-				return r.placeSnapshotTerm(s.id, c.Arrived)
+			if v, _ := r.findWrongSnapshotTerm(s.id, c.Arrived, term); atSnapshot && v != "" {
+				return r.placeSnapshotTerm(s.id, v, c.Arrived)
 			}
 			return r.placeRefusal(c)
 		})

@@ -117,15 +117,16 @@ func (r *replay) explainVoteForOldLog(f *finding, c *call) {
 	own, theirs := r.stateAt(c.To, c.Arrived), r.stateAt(c.From, c.Sent).log
 	last, term, known := r.lastEntry(own)
 	endsWithSnapshot := known && !own.log.Has(last)
+	v, stored := r.findWrongSnapshotTerm(c.To, c.Arrived, term)
+	// A program with a separate variable may never read the term in its log's first element.
+	isInUse := v == cmp.Or(r.Named.SnapshotTerm, r.Named.Log)
 
 	switch {
-	case endsWithSnapshot && r.hasWrongSnapshotTerm(c.To, c.Arrived, term):
+	case endsWithSnapshot && isInUse && stored < term:
 		compares := f.lines
 		f.lines = func() []Line { return append(r.showSnapshotTerm(c.To, c.Arrived, term), compares()...) }
-		f.marking(func() *place.Place { return r.placeSnapshotTerm(c.To, c.Arrived) })
+		f.marking(func() *place.Place { return r.placeSnapshotTerm(c.To, v, c.Arrived) })
 		f.hint = hintSnapshotTerm
-
-		stored, _ := r.storedSnapshotTerm(c.To, c.Arrived)
 		f.message = f.message.Add(i18n.Sprintf(" It has stored term %d for the last entry of its snapshot.",
 			"它为快照的最后一个条目记下的任期却是 %d。", stored))
 	case theirs.Known && c.namesEntry() && c.index() > theirs.Last():

@@ -110,10 +110,10 @@ var electionSentences = []causeSentence{
 		" It has stored term # for the last entry of its snapshot.",
 		func(c *claim, _, candidate, index, term, ownIndex, ownTerm, stored int) {
 			theirs, own := c.logsAt(c.requireVoteReply(candidate, true))
+			c.requireOlder(theirs, own)
 			c.requireLastEntry(theirs, index, term)
-			c.requireLastEntry(own, ownIndex, stored)
-			c.require(term < ownTerm || (term == ownTerm && index < ownIndex), "the candidate's log is older")
-			c.require(stored != ownTerm, "the stored term is wrong")
+			c.requireLastEntry(own, ownIndex, ownTerm)
+			c.require(own.base == ownIndex && stored < ownTerm, "its snapshot ends there, and the stored term is too low")
 		}},
 	{"vote-for-old-log", "Server # has saved entry # of term #, but it votes for server #, whose log is older.",
 		func(c *claim, server, index, term, candidate int) {
