@@ -63,8 +63,9 @@ func (s *search) analyzeService(e *examination, trace *exectrace.Trace) {
 	symptom.RaftErred = raftBrokeRule(e.TestResult)
 	if !symptom.RaftErred {
 		e.found.History = keyhistory.Build(trace, keyhistory.Failure{
-			Servers: e.test.Servers, Groups: e.test.Groups(), Time: f.Time, Operations: f.History, Stuck: f.StuckOperation,
-			StuckSince: f.StuckSince, Property: symptom.Property, Decode: symptom.Decode,
+			Servers: e.test.Servers, Groups: e.test.Groups(), Time: f.Time, Operations: f.History,
+			Judged: f.JudgedOperation, Stuck: f.StuckOperation, StuckSince: f.StuckSince,
+			Property: symptom.Property, Decode: symptom.Decode,
 		})
 		symptom.Mistake, symptom.HasHistory = e.found.History.Mistake, e.found.History.History != nil
 	}
@@ -78,8 +79,9 @@ func (s *search) analyzeService(e *examination, trace *exectrace.Trace) {
 
 func (s *search) serviceSymptom(e *examination) diagnosis.ServiceSymptom {
 	return diagnosis.ServiceSymptom{
-		Property: diagnosis.ExplainedProperty(e.Failure), History: e.Failure.History, Servers: e.test.Servers,
-		Groups: e.test.Groups(), OnReference: s.program.Raft().IsReference(), Decode: s.messages.Values,
+		Property: diagnosis.ExplainedProperty(e.Failure), History: e.Failure.History, Judged: e.Failure.JudgedOperation,
+		Servers: e.test.Servers, Groups: e.test.Groups(), OnReference: s.program.Raft().IsReference(),
+		Decode: s.messages.Values,
 	}
 }
 

@@ -168,6 +168,10 @@ func (r *replay) choose(symptom Symptom) (f *finding, sure bool) {
 
 // topicsOf returns the categories of mistakes that can explain the violation of a property, in order of preference.
 // hasLeader is true if the run ends with a leader.
+//
+// Causes come before their consequences. A forbidden step can make correct code apply a wrong entry or get stuck, and
+// without a leader nothing is replicated. A message on applyCh that is out of order is the exception: no mistake in an
+// election or in replication explains it, so the code that sends it comes first.
 func topicsOf(broken check.Property, hasLeader bool) []topic {
 	const forbidden = terms | votes | logs | snapshots
 	switch broken {
@@ -225,7 +229,7 @@ func bestFinding(found []*finding, topics []topic) *finding {
 }
 
 // wrongSteps lists the diagnosis rules for behavior that Raft or the lab forbids. If two of them report the same
-// event, the earlier rule in the list wins.
+// event, the earlier rule in the list wins. Otherwise the order doesn't matter, because the earliest event wins.
 var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
 	tailKept, wrongEntry, logGap, uncommitted, wrongSnapshot, unreadableSnapshot, entryLost, wrongRequest, matchTooHigh,
@@ -241,36 +245,49 @@ var stalls = []*rule{
 	slowBackUp, sentAgain,
 }
 
+// findCause tries those rules for services that can explain the violated property.
 func (r *serviceRun) findCause() *Cause {
 	switch s := r.symptom; {
 	case s.Property == check.Memory:
-		return nil
+		return nil // the history of the growing variable says all that is known
 	case s.Property == check.LogSize:
-		return r.explainBy(applierStops)
+		return r.explainBy(applierStops) // a server that applies nothing takes no snapshots either
 	case s.Mistake != nil:
+		// The history has linked its mistake to the failure, whatever the property is.
 	case !isAboutOperations(s.Property):
-		return r.explainBy(serviceLaws...)
+		return r.explainBy(serviceLaws...) // the other rules need an operation on a key or a lock
 	case len(r.operations) == 0:
-		r.symptom.Mistake = r.findSkippedSnapshot()
+		r.symptom.Mistake = r.findSkippedSnapshot() // a test of package rsm has no key, and so no history
 	}
 	return r.explainBy(serviceRules...)
 }
 
-// serviceRules lists all rules for services, in the order in which they are tried. The rules in the last list look for
-// behavior that a correct service can show too, so they examine only the client operations that are involved in the
-// failure.
-var serviceRules = slices.Concat(serviceLaws, []*rule{raftSilent}, serviceWrongSteps,
-	[]*rule{sameNumbers, notStarted, lockTaken, answerSource, handlerLoops, clientWaits})
-
-// A serviceContext gives a rule access to the run of a service, and attributes the findings to that rule.
-type serviceContext struct {
-	*serviceRun
-	rule *rule
-}
+// serviceRules lists all rules for services. The first one with a finding wins.
+var serviceRules = slices.Concat(
+	// After a broken law, correct code does the things that the later rules detect, such as losing a write.
+	serviceLaws,
+	// If Raft delivers nothing, no repair of the service would end the stall.
+	[]*rule{raftSilent},
+	// These steps are certainly wrong, but are only near the failure: on the same key, or in the same shard.
+	serviceWrongSteps,
+	// A correct service may do these things too, so they count only for the operations in the failure. Equal IDs come
+	// first, because they make a correct server answer from its table of duplicates, without calling Start.
+	[]*rule{sameNumbers, notStarted, tokenErased},
+	// These rules only quote code, so any sentence beats them. A handler that loops keeps its client waiting.
+	[]*rule{lockTaken, answerSource, handlerLoops, clientWaits},
+)
 
 // serviceLaws lists the rules that check a law of a replicated service or of a lock. Each reports only a violation that
-// can cause the failure, so its finding is a wrong step even in a stall.
-var serviceLaws = []*rule{commandsDiffer, applierStops, entryShared, foreignResult, notAwaited, versionIgnored, lockFreed}
+// can cause the failure, so its finding is a wrong step even in a stall. They follow the layers from the bottom up,
+// because each layer relies on the one below it.
+var serviceLaws = []*rule{
+	commandsDiffer,            // Raft
+	applierStops, entryShared, // the goroutine that reads applyCh
+	foreignResult, notAwaited, // the handlers; the first also tells where the early answer comes from
+	versionIgnored,           // the key/value operations
+	lockFreed, leaseCutShort, // the lock
+}
 
-// serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
+// serviceWrongSteps lists the rules for behavior that never occurs in a correct service. A clerk that returns without a
+// reply comes first, because its request can still take effect later, and so disturb the history of the key.
 var serviceWrongSteps = slices.Concat([]*rule{noReply}, markRules)

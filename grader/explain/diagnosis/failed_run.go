@@ -5,6 +5,7 @@ package diagnosis
 // service. Years such as 2025 refer to versions of MIT's course.
 
 import (
+	"cmp"
 	"go/ast"
 	"slices"
 	"strings"
@@ -132,12 +133,11 @@ func (r *FailedRun) operationsNamed(names ...string) (list []*operation) {
 	return list
 }
 
-// failedOperation returns the client operation at which the run failed, or nil. If the violation names no operation,
-// the result is the last operation that returned at the time of the violation.
+// failedOperation returns the client operation that timed out or that the check judged, or nil.
 func (r *FailedRun) failedOperation() *operation {
-	v := r.Violation
-	for _, o := range slices.Backward(r.Operations) {
-		if o.ID == v.OperationID || (v.OperationID == 0 && o.End == v.Time) {
+	id := cmp.Or(r.Violation.OperationID, r.Violation.JudgedID)
+	for _, o := range r.Operations {
+		if o.ID == id {
 			return o
 		}
 	}

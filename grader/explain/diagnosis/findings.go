@@ -105,6 +105,7 @@ func firstList[T any](a, b []T) []T {
 // withoutCode returns a copy of h that quotes no code. Its rows still name their lines.
 func withoutCode(h *grader.KeyHistory) *grader.KeyHistory {
 	bare := *h
+	bare.Place = nil
 	bare.Rows = slices.Clone(h.Rows)
 	for i, row := range bare.Rows {
 		bare.Rows[i].Lines = slices.DeleteFunc(slices.Clone(row.Lines), func(l grader.KeyLine) bool { return l.Text != "" })

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -42,6 +43,8 @@ var foreignResult = &rule{
 		}
 
 		name, last := r.Statement(a.start).Function.Name.Name, r.lastDelivery(a.server, a.answered)
+		returns := func() *place.Place { return r.placeOfResult(a.answered, r.Statement(a.start).Function) }
+		wakes := func() *place.Place { return place.SendsOnChannel(r.Trace, a.wakeup) }
 		// The grader sees a new role only at the end of the step, which may be after the answer.
 		deposed := a.deposed >= 0 && r.Time(a.deposed) <= r.Time(a.answered)
 		switch {
@@ -49,12 +52,12 @@ var foreignResult = &rule{
 			return r.newFinding(a.answered, i18n.Sprintf(
 				"Server %d stops being the leader while %s waits, and then %[2]s still returns a result. Raft has delivered other entries, but not its command.",
 				"%[2]s 等待期间，服务器 %[1]d 不再是领导者，之后 %[2]s 却仍然返回了结果。Raft 交付了其他条目，但没有交付它的命令。",
-				a.server, name), r.showHandover(a))
+				a.server, name), r.showHandover(a)).marking(returns)
 		case a.foreign != nil:
 			return r.newFinding(a.answered, i18n.Sprintf(
 				"On server %d, %s is woken by the entry of another request, so it returns another result than its own.",
 				"在服务器 %d 上，%s 被另一个请求的条目唤醒，所以返回的不是它自己的结果。",
-				a.server, name), r.showHandover(a))
+				a.server, name), r.showHandover(a)).marking(wakes)
 		}
 		return nil
 	},
@@ -81,7 +84,8 @@ var notAwaited = &rule{
 		return r.newFinding(a.answered, i18n.Sprintf(
 			"Server %d calls Start for a request, and %s reports success although Raft has not delivered that command.",
 			"服务器 %d 为一个请求调用了 Start。Raft 还没有交付这条命令，%s 就报告了成功。",
-			a.server, r.Statement(r.findInGoroutine(a.answered, anything)).Function.Name.Name), lines)
+			a.server, r.Statement(r.findInGoroutine(a.answered, anything)).Function.Name.Name),
+			lines).marking(r.placeOfAnswer(a.answered))
 	},
 }
 

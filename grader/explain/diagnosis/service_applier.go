@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -45,9 +46,9 @@ var commandsDiffer = &rule{
 	name:  "commands-differ",
 	title: title{en: "Raft delivers different commands at one index", zh: "Raft 在同一个索引交付了不同的命令"},
 	hint: i18n.New(
-		"Raft must deliver the same command at an index on every server, also after a restart (§5.4.3). Grade the Raft "+
-			"lab, or run the service on the reference Raft with --raft reference.",
-		"对同一个索引，Raft 在每台服务器上都必须交付同一条命令，重启之后也一样（§5.4.3）。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
+		"Raft must deliver the same command at an index on every server, also after a restart (§5.4.3). Test your "+
+			"Raft alone, with grade --lab raft.",
+		"对同一个索引，Raft 在每台服务器上都必须交付同一条命令，重启之后也一样（§5.4.3）。请用 grade --lab raft 单独测试你的 Raft。"),
 	checkService: func(r serviceContext) *finding {
 		for _, d := range r.findRedeliveries() {
 			// The service itself can change a map or a slice in the log, for example by reusing the buffer of a batch.
@@ -81,12 +82,12 @@ var entryShared = &rule{
 		for _, d := range r.findRedeliveries() {
 			path := r.findHarmfulChange(d)
 			if at, kept := r.findSharing(states, d, path); at >= 0 {
-				store := r.findStoreOf(at, kept)
+				stores := func() *place.Place { return place.Changes(r.Trace, at, kept.LastField()) }
 				return r.newFinding(at, i18n.Sprintf(
 					"Server %d stores a map of a log entry without copying it, so later writes change the entry in Raft's log. Afterwards, Raft delivers the changed entry on server %d.",
 					"服务器 %d 没有复制就存入了日志条目中的一个 map，于是之后的写入改变了 Raft 日志里的这个条目。后来 Raft 在服务器 %d 上交付了被改过的条目。",
 					r.Marks[at].Server, d.Server),
-					r.show(i18n.Sprintf("shares %s with entry %d", "使 %s 与条目 %d 共用", shortLine(kept.String()), d.Index), store))
+					r.show(i18n.Text{}, r.findStoreOf(at, kept))).marking(stores)
 			}
 		}
 		return nil
@@ -184,15 +185,18 @@ var applierStops = &rule{
 			}
 
 			if r.Exited[d.Goroutine] {
+				returns := func() *place.Place { return place.Returns(r.Trace, last) }
 				return r.newFinding(last, i18n.Sprintf(
 					"On server %d, the goroutine that reads applyCh ends, so the server applies nothing more.",
-					"在服务器 %d 上，读取 applyCh 的 goroutine 结束了，所以这台服务器不再应用任何条目。", server), r.showExit(d, last))
+					"在服务器 %d 上，读取 applyCh 的 goroutine 结束了，所以这台服务器不再应用任何条目。", server),
+					r.showExit(d, last)).marking(returns)
 			}
 			if blocks := r.FindInBlock(last, r.blocksApplier); blocks >= 0 {
+				sends := func() *place.Place { return place.SendsOnChannel(r.Trace, blocks) }
 				return r.newFinding(last, i18n.Sprintf(
 					"On server %d, the goroutine that reads applyCh blocks for good, so the server applies nothing more.",
 					"在服务器 %d 上，读取 applyCh 的 goroutine 一直阻塞，所以这台服务器不再应用任何条目。", server),
-					r.show(r.describeWait(blocks, roleStillWaits), blocks), r.showChannelOrigin(blocks))
+					r.show(r.describeWait(blocks, roleStillWaits), blocks), r.showChannelOrigin(blocks)).marking(sends)
 			}
 		}
 		return nil
@@ -238,7 +242,7 @@ func (r *serviceRun) showExit(d *exectrace.Delivery, last int) []Line {
 	// The trace often lacks a plain return or break.
 	for s := r.Statement(last); s != nil && !s.Tests; s = s.Next() {
 		if is[*ast.ReturnStmt](s) || is[*ast.BranchStmt](s) {
-			return []Line{r.showPart(i18n.New("leaves the loop", "离开循环"), last, s.Node.Pos())}
+			return []Line{r.showPart(i18n.Text{}, last, s.Node.Pos())}
 		}
 	}
 	return r.showLast(last)
@@ -261,8 +265,7 @@ func (r *serviceRun) showChannelOrigin(send int) []Line {
 	for _, p := range slices.Backward(r.proposals) {
 		gaveUp := p.server == int(r.Marks[send].Server) && p.answered >= 0
 		if i >= 0 && gaveUp && slices.Contains(p.Channels, r.Log.Sends[i].Channel) {
-			return r.show(i18n.New("has no buffer, and its handler has returned", "没有缓冲，而且它的处理函数已经返回"),
-				r.findInGoroutine(p.answered, makesUnbuffered))
+			return r.show(i18n.Text{}, r.findInGoroutine(p.answered, makesUnbuffered))
 		}
 	}
 	return nil

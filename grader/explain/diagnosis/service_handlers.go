@@ -81,19 +81,19 @@ func (r *serviceRun) missesResult(p *proposal) bool {
 	return r.isInFirstWait(p.start) && !(mayBeResult && r.GoroutineAt(p.start).Last > wakeup)
 }
 
-// findFinalWait returns the statement in which the goroutine at a trace position waits when the trace ends, or nil if
+// findFinalWait returns the statement in which the goroutine at a trace position waits when the trace ends, or -1 if
 // it does anything else, such as taking a lock or calling an RPC.
-func (r *serviceRun) findFinalWait(member int) *statement {
-	return r.Statement(r.FindInBlock(r.GoroutineAt(member).Last, func(s *statement) bool {
+func (r *serviceRun) findFinalWait(member int) int {
+	return r.FindInBlock(r.GoroutineAt(member).Last, func(s *statement) bool {
 		return s.Receives() || s.Call("Wait", "Sleep") != nil
-	}))
+	})
 }
 
 // isInFirstWait reports whether a goroutine ends the trace in the first wait that it has reached since it called Start.
 // If it has finished an earlier wait, it may have its result already. The trace can't rule that out, because it doesn't
 // show a result that arrives through a sync.Cond, a closed channel or polling.
 func (r *serviceRun) isInFirstWait(start int) bool {
-	wait := r.findFinalWait(start)
+	wait := r.Statement(r.findFinalWait(start))
 	if wait == nil {
 		return false
 	}
@@ -126,7 +126,10 @@ func receivesData(s *statement) bool {
 // explainWait returns the reason why p's handler still waits at the end, or nil.
 func (r *serviceRun) explainWait(p *proposal) *Cause {
 	name := r.Statement(p.start).Function.Name.Name
-	starts, waits := r.showAction(p.start), r.show(roleStillWaits, r.findLatest(p.start, len(r.Marks)-1))
+	starts, waits := r.showAction(p.start), r.show(roleStillWaits, r.findFinalWait(p.start))
+	if waits == nil {
+		waits = r.show(i18n.Text{}, r.GoroutineAt(p.start).Last)
+	}
 	switch {
 	case r.missesResult(p) && !r.distrustsRaft():
 		return r.stallAt(p, resultMissed, i18n.Sprintf(
@@ -192,7 +195,7 @@ func (r *serviceRun) stillWaits(p *proposal) bool {
 	// A handler with a timeout may wait in a second goroutine, which calls Start only once. But a handler may also
 	// start background work, which waits for no result.
 	isEarlier := func(q *proposal) bool { return q.again == p.start }
-	q, wait := r.RequestAt(p.start), r.findFinalWait(p.start)
+	q, wait := r.RequestAt(p.start), r.Statement(r.findFinalWait(p.start))
 	if q == nil || wait == nil || slices.ContainsFunc(r.proposals, isEarlier) {
 		return false
 	}
@@ -238,7 +241,7 @@ func (r *serviceRun) showApplierDecision(d *exectrace.Delivery) []Line {
 		names := append([]string{s.Function.Name.Name}, s.Names...)
 		return is[*ast.IfStmt](s) && !s.InPrinter() && !slices.ContainsFunc(names, upkeepName.MatchString)
 	}
-	return r.show(i18n.New("the applier's last test", "应用条目时的最后一个判断"), r.findInGoroutine(r.findLatest(d.At, d.Done), decides))
+	return r.show(roleCondition, r.findInGoroutine(r.findLatest(d.At, d.Done), decides))
 }
 
 var upkeepName = regexp.MustCompile(`(?i)snapshot|raftstate|killed`)

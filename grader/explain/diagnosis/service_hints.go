@@ -42,6 +42,8 @@ func (r *FailedRun) FitHints(x timeline.Explanation, measured int) timeline.Expl
 		hints = r.rsmHints()
 	case r.lock != nil:
 		hints = r.lockHints()
+	case r.rejectsQuery():
+		hints = []i18n.Text{hintQuery, hintFixedConfigurations}
 	case r.refusesEveryPut():
 		hints = []i18n.Text{hintVersions}
 	case r.violates(check.LogSize) && r.sawPart(timeline.Compaction) && r.configChanges() != nil:
@@ -100,6 +102,13 @@ func (r *FailedRun) refusesEveryPut() bool {
 	o := r.failedOperation()
 	return r.violates(check.ClientProgress) && o != nil && o.Name == "Put" &&
 		(o.Err == "ErrVersion" || o.Err == "ErrNoKey")
+}
+
+// rejectsQuery reports whether the test has rejected the result of a Query of the controller until 2024. The default
+// hints are about the way in which Join and Leave divide the shards.
+func (r *FailedRun) rejectsQuery() bool {
+	o := r.failedOperation()
+	return r.violates(check.ShardAssignment) && r.group == nil && o != nil && o.Name == "Query"
 }
 
 // rsmHints returns the hints for a test that calls Submit in package rsm directly, or nil.
@@ -280,6 +289,18 @@ var (
 		"If the reply to a Put is lost, the Put may have worked although it returns ErrMaybe. Read the key again. Acquire is "+
 			"done if it finds this client's own ID there, and Release is done if it doesn't.",
 		"Put 的回复丢失时，即使返回 ErrMaybe，它也可能已经成功。请重新读取这个键：读到本客户端自己的 ID，Acquire 就完成了；读不到，Release 就完成了。")
+)
+
+// Hints for the shard controller until 2024.
+var (
+	hintQuery = i18n.New(
+		"Each Join, Leave and Move adds one configuration, which never changes. Query goes through the log too, and "+
+			"chooses its configuration only when its entry is applied.",
+		"每次 Join、Leave 和 Move 都增加一个配置，它此后不再改变。Query 也要经过日志，并且要等到它的条目被应用时才选择配置。")
+	hintFixedConfigurations = i18n.New(
+		"Check three places. Do you copy the map of groups before you change it? Do you sort the groups, because the order "+
+			"of a Go map differs between servers? Does a repeated request make no second configuration?",
+		"请检查三处：修改组的 map 之前是否先复制？Go 的 map 在各服务器上顺序不同，是否对组排了序？重复的请求是否不会再生成一个配置？")
 )
 
 var hintNoSnapshots = i18n.New(

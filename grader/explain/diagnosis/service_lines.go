@@ -6,18 +6,19 @@ package diagnosis
 // lines.go has the basic searches.
 
 import (
+	"cmp"
 	"go/ast"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Labels that the report prints next to a source line, to say what the line did (Line.Role).
 var (
-	roleReleases   = i18n.New("the last Release before it", "此前最后一次 Release")
 	roleReplaces   = i18n.New("overwrites the holder's value", "覆盖持有者的值")
 	roleStillWaits = i18n.New("still waits", "仍在等待")
 )
@@ -109,16 +110,42 @@ func (r *serviceRun) showReplySource(rpc *try) []Line {
 	return r.showAction(w)
 }
 
+// placeOfAnswer marks the statement with which a handler gave its answer: its last assignment to Err, or else the return
+// of its results. `answered` is the trace position of that answer.
+func (r *serviceRun) placeOfAnswer(answered int) placeFinder {
+	return func() *place.Place {
+		last := r.Statement(r.findInGoroutine(answered, anything))
+		if last == nil {
+			return nil
+		}
+		setsErr := r.findInGoroutine(answered, func(s *statement) bool {
+			return s.Function == last.Function && s.Assigns(".Err") != nil
+		})
+		return cmp.Or(place.Assigns(r.Trace, setsErr, "Err"), r.placeOfResult(answered, last.Function))
+	}
+}
+
+// placeOfResult returns the last statement of a function before a trace position, if it returns values.
+func (r *serviceRun) placeOfResult(before int, function *ast.FuncDecl) *place.Place {
+	last := r.findInGoroutine(before, func(s *statement) bool { return s.Function == function })
+	if s := r.Statement(last); s != nil {
+		if n, ok := s.Node.(*ast.ReturnStmt); ok && len(n.Results) > 0 {
+			return place.Returns(r.Trace, last)
+		}
+	}
+	return nil
+}
+
 // showRelease finds the last call of Release, by any client, that began before operation o ended. It returns the
 // source line at which that call wrote to the key/value store, or else the method's signature.
 func (r *serviceRun) showRelease(o *clientOp) []Line {
 	for _, other := range slices.Backward(r.operations) {
 		if other.name == "Release" && (o.end < 0 || other.begin < o.end) {
 			if writes := r.findInOperation(other, calling("Put", "TestAndSet")); writes >= 0 {
-				return r.show(roleReleases, writes)
+				return r.show(i18n.Text{}, writes)
 			}
 			if at := r.findInOperation(other, anything); at >= 0 {
-				return []Line{r.showPart(roleReleases, at, r.Statement(at).Function.Pos())}
+				return []Line{r.showPart(i18n.Text{}, at, r.Statement(at).Function.Pos())}
 			}
 		}
 	}

@@ -6,7 +6,6 @@ package diagnosis
 
 import (
 	"go/ast"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,14 +39,7 @@ func (r *serviceRun) findLockConflict() *lockConflict {
 	if r.symptom.Property != check.MutualExclusion || len(r.suspects) != 2 {
 		return nil
 	}
-	c := &lockConflict{holder: r.suspects[1], rival: r.suspects[0]}
-	for _, o := range r.operations {
-		if o.isLockOp() && o.key == c.holder.key {
-			c.writes = append(c.writes, r.writesOf(o)...)
-		}
-	}
-	slices.SortStableFunc(c.writes, func(a, b *lockWrite) int { return a.done - b.done })
-
+	c := &lockConflict{holder: r.suspects[1], rival: r.suspects[0], writes: r.writesTo(r.suspects[1].key)}
 	c.taking = r.successOf(c, c.holder)
 	if c.taking == nil {
 		return c
@@ -68,18 +60,25 @@ func (r *serviceRun) findLockConflict() *lockConflict {
 
 // inLockPackage returns a filter for the code of the lock, without that of its clerk.
 func (r *serviceRun) inLockPackage() filter {
-	folder := func(s *statement) string {
-		file, _ := r.Position(s.Node.Pos())
-		return path.Dir(file)
-	}
 	i := slices.IndexFunc(r.Statements, inFunction("MakeLock"))
-	return func(s *statement) bool { return i >= 0 && folder(s) == folder(r.Statements[i]) }
+	return func(s *statement) bool { return i >= 0 && r.folderOf(s) == r.folderOf(r.Statements[i]) }
 }
 
 // callingClerk returns a filter for the statements with which the lock reads or writes a key.
 func (r *serviceRun) callingClerk() filter {
 	inLock := r.inLockPackage()
 	return func(s *statement) bool { return (writesKey(s) || s.Call("Get") != nil) && inLock(s) }
+}
+
+// writesTo returns the writes of all clients for the lock with the given name, in the order of `done`.
+func (r *serviceRun) writesTo(lock string) (writes []*lockWrite) {
+	for _, o := range r.operations {
+		if o.isLockOp() && o.key == lock {
+			writes = append(writes, r.writesOf(o)...)
+		}
+	}
+	slices.SortStableFunc(writes, func(a, b *lockWrite) int { return a.done - b.done })
+	return writes
 }
 
 func (r *serviceRun) writesOf(o *clientOp) (list []*lockWrite) {
@@ -143,7 +142,7 @@ var versionIgnored = &rule{
 		"锁依赖于服务器：版本相同的多个 Put 只能有一个成功。服务器要在同一个临界区里比较版本、存入值并增加版本。"),
 	checkService: func(r serviceContext) *finding {
 		c := r.findLockConflict()
-		if c == nil || r.symptom.Servers > 1 {
+		if c == nil || r.hasLeases() {
 			return nil
 		}
 		used := map[[2]string]bool{}
@@ -157,7 +156,8 @@ var versionIgnored = &rule{
 			if version, err := strconv.Atoi(put[1]); err == nil && used[put] {
 				return r.newFinding(t.Answered, i18n.Sprintf(
 					"Server %d answers OK to two different Puts for version %d of the lock's key.",
-					"对锁的键的版本 %[2]d，服务器 %[1]d 向两个不同的 Put 都回复了 OK。", t.Peer, version), r.showReplySource(t))
+					"对锁的键的版本 %[2]d，服务器 %[1]d 向两个不同的 Put 都回复了 OK。", t.Peer, version),
+					r.showReplySource(t)).marking(r.placeOfAnswer(t.Answered))
 			}
 			used[put] = true
 		}
@@ -214,8 +214,8 @@ func (r *serviceRun) excusesRelease(c *lockConflict) bool {
 	if c.hasNamesake() {
 		return true
 	}
-	if r.symptom.Servers > 1 {
-		return false // the lock on a replicated service has a lease, which can end at any time
+	if r.hasLeases() {
+		return false // a lease can end at any time
 	}
 
 	// Without leases, Release may rely on Acquire, until the clerk says that one of its own writes may have worked.
@@ -258,7 +258,7 @@ var lockTaken = &rule{
 
 // showClerkReturn returns the line at which the clerk ends the last write of o, if it turns ErrVersion into OK.
 func (r *serviceRun) showClerkReturn(o *clientOp) []Line {
-	if r.scalarIn(r.Record(o.answeredTry().Answered), "Err") != `"ErrVersion"` {
+	if r.hasLeases() || r.scalarIn(r.Record(o.answeredTry().Answered), "Err") != `"ErrVersion"` {
 		return nil
 	}
 	inLock := r.inLockPackage()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/keyhistory"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -84,8 +85,12 @@ func markRule(name string, kind keyhistory.MistakeKind, title title, what, hint 
 		}
 		f := r.newFinding(m.At, i18n.Sprintf(what.En, what.Zh, number), lines)
 		f.server = m.Node
-		return f
+		return f.marking(placeOfMistake(m))
 	}}
+}
+
+func placeOfMistake(m *keyhistory.Mistake) placeFinder {
+	return func() *place.Place { return m.Place }
 }
 
 // IsFromHistory reports whether a cause is a row in the history of a key, and that row shows the same lines. c may be

@@ -8,11 +8,18 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/explain/keyhistory"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
 )
+
+// A serviceContext gives a rule access to the run of a service, and attributes the findings to that rule.
+type serviceContext struct {
+	*serviceRun
+	rule *rule
+}
 
 // newFinding returns a finding with the message `what`. `at` is the index of the mistake in the execution trace. The
 // lists of source lines are concatenated.
@@ -32,9 +39,9 @@ var raftSilent = &rule{
 	name:  "raft-silent",
 	title: title{en: "The service's Raft applies nothing", zh: "服务所用的 Raft 没有应用任何条目"},
 	hint: i18n.New(
-		"A service can answer only after Raft has committed and applied its command. Grade the Raft lab, or run the "+
-			"service on the reference Raft with --raft reference.",
-		"只有 Raft 提交并应用了命令，服务才能回复。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
+		"A service can answer only after Raft has committed and applied its command. Test your Raft alone, with "+
+			"grade --lab raft.",
+		"只有 Raft 提交并应用了命令，服务才能回复。请用 grade --lab raft 单独测试你的 Raft。"),
 	checkService: func(r serviceContext) *finding {
 		o := r.stuckOperation()
 		from := r.Since(r.End - minRaftSilence)
@@ -72,11 +79,17 @@ var raftSilent = &rule{
 			return nil
 		}
 
-		start = r.findNext(int(r.Marks[start].Server), o.begin, calling("Start"))
+		seconds := int(minRaftSilence / sim.Second)
+		for _, p := range r.proposals {
+			if p.start > o.begin && p.byLeader && p.deposed < 0 && reached[p.server] {
+				return r.newFinding(p.start, i18n.Sprintf(
+					"Server %d is the leader and calls Start, but Raft delivers nothing to its service in the last %d s.",
+					"服务器 %d 是领导者，并且调用了 Start，但在最后 %d 秒里 Raft 没有向它的服务交付任何内容。", p.server, seconds))
+			}
+		}
 		return r.newFinding(start, i18n.Sprintf(
-			"Server %d calls Start, but Raft delivers nothing to its service in the last %d s. The same holds for all %d servers that client %d reaches.",
-			"服务器 %d 调用了 Start，但在最后 %d 秒里 Raft 没有向它的服务交付任何内容。客户端 %[4]d 联系到的 %[3]d 台服务器都是如此。",
-			r.Marks[start].Server, int(minRaftSilence/sim.Second), len(reached), o.client))
+			"In the last %d s, Raft delivers nothing to the service on any of the %d servers that client %d reaches.",
+			"在最后 %[1]d 秒里，客户端 %[3]d 联系到的 %[2]d 台服务器上，Raft 都没有向服务交付任何内容。", seconds, len(reached), o.client))
 	},
 }
 
@@ -92,8 +105,9 @@ var noReply = &rule{
 			// o.tries lists the operation's RPCs. o.end is -1 if the operation never returned.
 			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
 			if o.tries != nil && claimsResult && !r.gotReply(o) && !o.isLockOp() && r.affectsSuspects(o) {
-				return r.newFinding(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
+				f := r.newFinding(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
 					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.showEarlyReturn(o))
+				return f.marking(func() *place.Place { return place.Returns(r.Trace, r.findInOperation(o, anything)) })
 			}
 		}
 		return nil
@@ -124,7 +138,7 @@ var appliedTwice = &rule{
 		o := r.operations[slices.IndexFunc(r.operations, func(o *clientOp) bool { return o.begin == m.Operation })]
 		return r.newFinding(m.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
 			"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", m.Node, o.client, m.Field),
-			r.showRenumbering(o, m.At), r.show(i18n.Text{}, m.Code...))
+			r.showRenumbering(o, m.At), r.show(i18n.Text{}, m.Code...)).marking(placeOfMistake(m))
 	},
 }
 
@@ -215,7 +229,8 @@ var notStarted = &rule{
 			}
 			return r.newFinding(c.Answered,
 				i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
-					"服务器 %d 没有调用 Start，就回复了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.showReplySource(c))
+					"服务器 %d 没有调用 Start，就回复了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name),
+				r.showReplySource(c)).marking(r.placeOfAnswer(c.Answered))
 		}
 		return nil
 	},
@@ -246,7 +261,7 @@ func (r *serviceRun) mayBeProposed(c *try) bool {
 }
 
 // The remaining rules supply only source lines, because the failure's own message already describes the problem.
-// Without a sentence, those lines are not the failure's place. answerSource skips sharded services. In those, a result
+// Without a sentence, they have no place. answerSource skips sharded services. In those, a result
 // usually goes wrong when a shard moves, far from the lines that handle the request.
 
 // answerSource shows the lines with which a handler gave the wrong result, unless the key's history does.

@@ -27,6 +27,7 @@ import (
 type ServiceSymptom struct {
 	Property        check.Property
 	History         []check.Operation
+	Judged          uint64 // the ID of the operation that the check rejected, or 0
 	Servers, Groups int
 	OnReference     bool // the service runs on the reference Raft
 	RaftErred       bool // Raft broke one of its rules before the failure
@@ -68,7 +69,14 @@ func (r *serviceRun) explainBy(rules ...*rule) *Cause {
 
 		cause := newCause(rule, r.kindOf(rule), r.Time(f.at), f.server)
 		cause.What = f.message
-		cause.addLines(f.lines())
+		lines := f.lines()
+		cause.addLines(lines)
+		if f.place != nil {
+			cause.setPlace(f.place())
+		}
+		if r.hasLeases() {
+			r.quoteOnlyLock(cause, lines)
+		}
 		cause.addPrints(r.Prints)
 		if cause.Lines != nil || !cause.What.IsZero() {
 			return cause
@@ -220,10 +228,10 @@ func (r *serviceRun) isSuspect(o *clientOp) bool {
 		return false
 	}
 	if r.symptom.History == nil {
-		// The lab's test script rejected a result, so the failure lists no operations. Such a failure ends the run
-		// immediately, so look for an operation that returned at the very end. If r.Full is set, the recording stopped
-		// before that point.
-		return !r.Full && r.Time(o.end) == r.End
+		return slices.ContainsFunc(r.Operations, func(rec sim.Record) bool {
+			isJudged := rec.Kind == sim.RecReturn && rec.ID == r.symptom.Judged
+			return isJudged && rec.Peer == o.node && rec.T == r.Time(o.end)
+		})
 	}
 	return slices.ContainsFunc(r.symptom.History, func(h check.Operation) bool {
 		return h.Client == "C"+strconv.Itoa(o.client) && h.Return == r.Time(o.end)

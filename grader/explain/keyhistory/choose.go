@@ -45,32 +45,12 @@ func (b *builder) finish(f *finding) Finding {
 	if f.row == nil {
 		return Finding{}
 	}
-	if f.row.change != nil {
-		f.row.call = b.findRequestFor(f.row)
-	}
-	if f.row == b.failedRow() && f.row.code == nil && b.isAnsweredGet(f.row) && !b.onlyWaits(b.failed) {
-		b.quoteBehindGet(f)
-	} else {
-		f.row.code = b.findCode(f.row)
-	}
-	for _, r := range b.rows {
-		o := r.operation
-		r.essential = o != nil && (o == b.failed || o == b.lost || (f.reason.IsZero() && b.isSuspect(o)))
-	}
-	for _, r := range append(f.related, f.row, b.source) {
-		if r != nil {
-			b.add(r).essential = true
-		}
-	}
-	b.sortRows()
-
-	involved := b.involvedGroups()
-	b.rows = slices.DeleteFunc(b.rows, func(r *row) bool {
-		return (r.change != nil || r.isRestart) && !involved[b.groupOf(r.node)] && !r.essential
-	})
+	b.chooseCode(f)
+	b.keepRelevantRows(f)
 	b.describeChanges()
 
-	h := &grader.KeyHistory{Title: b.title()}
+	// A history has one sentence: the broken rule, or else a fact, or else the times of an operation that only waits.
+	h := &grader.KeyHistory{Title: b.title(), Place: f.row.place.Stored()}
 	var fact i18n.Text
 	switch {
 	case f.kind.IsWrongStep():
@@ -84,11 +64,56 @@ func (b *builder) finish(f *finding) Finding {
 		}
 	}
 	h.Rows = b.format(f)
+
+	// The trace of a long stall ends early, so the last row could suggest that the test gave up too soon.
 	if b.failure.Stuck != 0 && b.failure.Time-b.End > sim.Second {
 		h.Notes = []i18n.Text{i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",
 			"历史记录到 %s 为止。到 %s 时，这个操作仍在等待。", seconds(b.End), seconds(b.failure.Time))}
 	}
 	return Finding{History: h, Fact: fact}
+}
+
+// chooseCode finds the statements to quote for f's row.
+func (b *builder) chooseCode(f *finding) {
+	r := f.row
+	if r.change != nil {
+		r.call = b.findRequestFor(r) // the quote shows the request's fields beside the conditions
+	}
+
+	// A Get has usually only noticed the damage, so without a finding about its code, other code may matter more.
+	hasWrongResult := r == b.failedRow() && !b.onlyWaits(b.failed)
+	if hasWrongResult && r.code == nil && b.isAnsweredGet(r) {
+		b.quoteBehindGet(f)
+		return
+	}
+
+	r.code = b.findCode(r)
+	if at := r.place.At(); at >= 0 && !slices.Contains(r.code, at) {
+		r.code = append(slices.Clip(r.code), at)
+	}
+}
+
+// keepRelevantRows marks the rows that a short report needs for f, and drops those of groups that have no part in it.
+func (b *builder) keepRelevantRows(f *finding) {
+	for _, r := range b.rows {
+		if o := r.operation; o != nil {
+			// Without a sentence, the reader has to find the contradiction, and so needs all operations that show it.
+			showsContradiction := f.reason.IsZero() && b.isSuspect(o)
+			r.essential = o == b.failed || o == b.lost || showsContradiction
+		}
+	}
+	for _, r := range append(f.related, f.row, b.source) {
+		if r != nil {
+			b.add(r).essential = true
+		}
+	}
+	b.sortRows()
+
+	involved := b.involvedGroups()
+	b.rows = slices.DeleteFunc(b.rows, func(r *row) bool {
+		isOfGroup := r.change != nil || r.isRestart
+		return isOfGroup && !involved[b.groupOf(r.node)] && !r.essential
+	})
 }
 
 // findRequestFor returns the request behind a change, if the server is handling just one that can have caused it.
@@ -243,15 +268,7 @@ func (b *builder) format(f *finding) (rows []grader.KeyRow) {
 		}
 		omitted = 0
 		if r == f.row {
-			b.addCode(&out, r.code, r.call)
-			if !r.isContext && len(r.code) > 0 {
-				rankFirst(out.Lines, b.lineAt(r.code[0]))
-			}
-			if f.kind.IsWrongStep() {
-				out.Mark = capitalize(f.reason)
-			} else if !f.reason.IsZero() {
-				out.Details = append(out.Details, capitalize(f.reason))
-			}
+			b.formatFocus(&out, f)
 		} else if r == b.source {
 			b.addCode(&out, r.code, r.call)
 		} else if r.operation != nil && r.operation.end >= 0 {
@@ -264,11 +281,37 @@ func (b *builder) format(f *finding) (rows []grader.KeyRow) {
 	return rows
 }
 
-// rankFirst gives the rank 1 to the line that a sentence is about. The other lines of a row begin at 2.
-func rankFirst(lines []grader.KeyLine, subject grader.KeyLine) {
-	if i := slices.IndexFunc(lines, func(l grader.KeyLine) bool { return l.Place() == subject.Place() && !l.IsDetail }); i >= 0 {
-		lines[i].Rank = 1
+// formatFocus adds the code and the sentence of f to its row.
+func (b *builder) formatFocus(out *grader.KeyRow, f *finding) {
+	r := f.row
+	b.addCode(out, r.code, r.call)
+	if first := b.firstLineOf(r, out.Lines); first != nil {
+		if !r.isContext {
+			first.Rank = 1 // the other lines of a row begin at 2
+		}
+		if r.waitsInCode {
+			first.Values = i18n.New("waits here", "在这里等待")
+		}
 	}
+
+	if f.kind.IsWrongStep() {
+		out.Mark = capitalize(f.reason)
+	} else if !f.reason.IsZero() {
+		out.Details = append(out.Details, capitalize(f.reason))
+	}
+}
+
+// firstLineOf returns the element of `lines` that shows the first statement of a row's code, or nil.
+func (b *builder) firstLineOf(r *row, lines []grader.KeyLine) *grader.KeyLine {
+	if len(r.code) == 0 {
+		return nil
+	}
+	for i, l := range lines {
+		if l.Place() == b.lineAt(r.code[0]).Place() && !l.IsDetail {
+			return &lines[i]
+		}
+	}
+	return nil
 }
 
 func capitalize(t i18n.Text) i18n.Text {

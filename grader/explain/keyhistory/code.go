@@ -303,6 +303,17 @@ func (s *scope) findDecision(c *call) []int {
 	return s.lastDecision(ran)
 }
 
+// findReturnAfter returns the return statement that ends the function of the first of the given statements, or nothing.
+func (r *run) findReturnAfter(code []int) []int {
+	if len(code) == 0 {
+		return nil
+	}
+	function, ran := r.Statement(code[0]).Function, r.ran[r.Marks[code[0]].Goroutine]
+	next, _ := slices.BinarySearch(ran, code[0])
+	later := ran[next:min(next+maxCallerDistance, len(ran))]
+	return validPositions(r.find(later, func(s *statement) bool { return s.Function == function && is[*ast.ReturnStmt](s) }))
+}
+
 // decides reports whether s is a condition, other than that of a loop.
 func decides(s *statement) bool {
 	return (s.Tests || is[*ast.SwitchStmt](s)) && !is[*ast.ForStmt](s)

@@ -4,12 +4,10 @@ package keyhistory
 // its command, so no statement has to be recognized by its name.
 
 import (
-	"cmp"
 	"go/ast"
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -240,41 +238,4 @@ func (s *scope) findLastDecision(ran []int) []int {
 		return code
 	}
 	return validPositions(s.find(ran, decides))
-}
-
-// addAppliedCode gives a row the code with which a server of the controller applied the operation o. The path leads to
-// the statement that wrote the configuration, if there is one.
-func (s *scope) addAppliedCode(out *grader.KeyRow, o *operation) {
-	// Only the first delivery of a retried command has an effect.
-	var d *delivery
-	for _, c := range o.calls {
-		if other := s.deliveryFor(c); other != nil && (d == nil || other.Index < d.Index) {
-			d = other
-		}
-	}
-	if d == nil {
-		return
-	}
-
-	code := s.findFinalDecision(d, len(s.Marks))
-	d = cmp.Or(s.applicationOf(d, len(s.Marks)), d)
-	ran := s.statementsAfter(d, len(s.Marks))
-	for _, st := range s.states {
-		if st.Server != d.Server || len(ran) == 0 || st.At < d.At || st.At > s.BlockEnd(ran[0]) {
-			continue
-		}
-		exectrace.Compare(st.Previous, st.Value, func(p exectrace.Path, _, after *exectrace.Value) bool {
-			if !isConfig(after) {
-				return true
-			}
-			if at := s.findWrite(&version{at: st.At, changed: []*variable{{path: slices.Clone(p)}}}); at >= d.At {
-				code = []int{at}
-			}
-			return false
-		})
-	}
-
-	out.Details = append(out.Details, i18n.Sprintf("%v got it from Raft at index %d",
-		"%v 从 Raft 收到它（索引 %d）", s.serverName(d.Server), d.Index))
-	s.addCode(out, code, nil)
 }

@@ -18,8 +18,7 @@ func (b *builder) findFact() *finding {
 	checks := []func() *finding{b.findRivalMove, b.findEarlyPublication}
 	switch {
 	case b.failed.end < 0:
-		checks = append(checks, b.findOldState, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal,
-			b.findSkippedLeader, b.findRepeatedAnswer, b.findLoopOnStore)
+		checks = append(checks, b.findNextActor)
 	case b.failed.hasKey:
 		checks = append(checks, b.findDroppedWrite, b.findUnstoredWrite, b.findMissingValue)
 	default:
@@ -214,7 +213,7 @@ func (b *builder) findRefusal() *finding {
 		r.call, r.code = nil, b.findClientDecisions(o, o.begin, r.at)
 		return &finding{row: r, reason: i18n.Sprintf("%v, but %v keeps asking %v.", "%v，但%v 一直在请求%v。",
 			given, r.who, b.nameOf(recent[len(recent)-1].request.Peer))}
-	case c != nil && toOwner(c) && b.isAnswered(c):
+	case c != nil && toOwner(c) && b.mayRefuseShard(c):
 		server := c.request.Peer
 		f := &finding{row: r, reason: i18n.Sprintf("%v, but that group answers the %s with %s.", "%v，但该组对 %s 的回复是 %s。",
 			given, o.method(), b.formatMessage(c.reply))}

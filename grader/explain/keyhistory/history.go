@@ -13,7 +13,8 @@
 //  5. Choose the rows to show (choose.go), and quote that row's code (code.go, deliveries.go) with its values
 //     (conditions.go).
 //
-// Too much memory, too large a snapshot, or a wrong result of the controller until 2024 has no key, and gets a few rows.
+// Too much memory, too large a snapshot, or a wrong result of the controller until 2024 (controller.go) has no key, and
+// gets a few rows.
 //
 // A false mark sends a student to correct code. So only a wrong step gets a mark ([MistakeKind.IsWrongStep]), and each
 // check prefers to miss a mistake. TestVerdicts in package acceptance fails if a mark is far from the planted bug.
@@ -28,6 +29,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
@@ -50,6 +52,8 @@ type Mistake struct {
 	Node int   // the server or client that is responsible
 	At   int   // the position of the event
 	Code []int // the positions of the responsible statements, the most relevant first
+	// Place is the statement that made the forbidden change of a variable. It may be nil.
+	Place *place.Place
 
 	// For WrongRestore: whether Code begins with a statement that overwrites the restored state.
 	Overwrites bool
@@ -87,6 +91,7 @@ type Failure struct {
 	Servers, Groups int // if there are several groups, the first one is the controller or its store
 	Time            sim.Time
 	Operations      []check.Operation // the operations that contradict each other, if any
+	Judged          uint64            // the ID of the operation whose result or duration was rejected, or 0
 	Stuck           uint64            // the ID of the operation that never returned, or 0
 	StuckSince      sim.Time          // the time from which nothing in the test holds up that operation
 	Property        check.Property
@@ -105,7 +110,7 @@ func Build(t *exectrace.Trace, f Failure) Finding {
 	case !r.isSharded() && f.Property == check.LogSize:
 		return Finding{History: s.describeLargeSnapshot()}
 	case !r.isSharded() && f.Property == check.ShardAssignment:
-		return Finding{History: s.listControllerCalls()}
+		return Finding{History: s.describeController()}
 	case !s.followFailure():
 		return Finding{}
 	}
@@ -157,13 +162,16 @@ type row struct {
 	details []i18n.Text
 	code    []int // the positions of the statements to show
 
-	essential bool       // the short report shows the row
-	isContext bool       // the code may help, but the history's sentence is not about its first statement
-	isRestart bool       // the row shows that a group or server goes down or comes back
-	change    *change    // nil unless the row shows a change of variables
-	operation *operation // nil unless the row shows the end of an operation
-	tries     []*call    // the equal requests of a move that the row shows, or nil
-	call      *call      // the RPC that the row's code handles, or nil
+	place *place.Place // the statement that the history's sentence is about, or nil
+
+	essential   bool       // the short report shows the row
+	isContext   bool       // the code may help, but the history's sentence is not about its first statement
+	waitsInCode bool       // the node waits in the first statement of the code when the trace ends
+	isRestart   bool       // the row shows that a group or server goes down or comes back
+	change      *change    // nil unless the row shows a change of variables
+	operation   *operation // nil unless the row shows the end of an operation
+	tries       []*call    // the equal requests of a move that the row shows, or nil
+	call        *call      // the RPC that the row's code handles, or nil
 }
 
 func (b *builder) add(r *row) *row {

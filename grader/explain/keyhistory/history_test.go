@@ -131,7 +131,7 @@ func TestHistoriesOfOneGroup(t *testing.T) {
 			s.fail(check.Linearizability, get)
 		}},
 		{"operation-is-slow", Unknown, func(s *script) {
-			s.put(0, "<a>")
+			s.failure.Judged = s.put(0, "<a>").ID
 			s.fail(check.ClientProgress)
 		}},
 		{"raft-delivers-too-late", Unknown, func(s *script) {
@@ -237,7 +237,7 @@ func TestHistoriesOfOneGroup(t *testing.T) {
 			for _, method := range []string{"Join", "Leave"} {
 				c := s.begin(controller, method, "100")
 				c.call(0, args{Op: method}, s.commit)
-				c.end("")
+				s.failure.Judged = c.end("").ID
 			}
 			s.fail(check.ShardAssignment)
 		}},

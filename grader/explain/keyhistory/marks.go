@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -53,12 +54,35 @@ func (b *builder) findFirstMistake() (*finding, *Mistake) {
 		}
 	}
 
-	m := &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
+	f.row.place = b.placeOfChange(f)
+	m := &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code, Place: f.row.place}
 	if overwrite := b.findOverwrite(m); overwrite >= 0 {
 		m.Code, m.Overwrites = slices.Insert(m.Code, 0, overwrite), true
 		f.row.code = m.Code
 	}
 	return &f, m
+}
+
+// placeOfChange returns the statement that made the change which a finding's sentence is about, or nil. The sentence
+// about a restored state is about no single statement.
+func (b *builder) placeOfChange(f finding) *place.Place {
+	c := f.row.change
+	if c == nil || f.kind == NotRestored || f.kind == WrongRestore {
+		return nil
+	}
+
+	for _, v := range c.versions {
+		for _, x := range v.changed {
+			isMeant := x.ofKey
+			if f.kind == NumberGoesBack {
+				isMeant = numberFalls(x, v.previous[x], v.state[x])
+			}
+			if _, lasts := c.delta[x]; lasts && isMeant {
+				return place.Changes(b.Trace, v.at, fieldsOf(x.path)...)
+			}
+		}
+	}
+	return nil
 }
 
 // canCause reports whether a mistake at the given position can have caused the failure.
@@ -115,7 +139,11 @@ func (b *builder) describeRepetition(r *row, v *variable, o *operation) (*findin
 
 	code := b.findCode(r)
 	key := slices.IndexFunc(v.path, func(step exectrace.Step) bool { return step.Kind == exectrace.Key })
-	return f, &Mistake{Kind: f.kind, Node: r.node, At: r.at, Code: code, Operation: o.begin, Field: v.path[:key].LastField()}
+	r.place = b.placeOfChange(*f)
+	return f, &Mistake{
+		Kind: f.kind, Node: r.node, At: r.at, Code: code, Place: r.place,
+		Operation: o.begin, Field: v.path[:key].LastField(),
+	}
 }
 
 // textOf returns the text of a variable. If it is one piece of a list, the result has all pieces.
@@ -183,15 +211,20 @@ func (b *builder) staysAlone(r *row) bool {
 // numberName matches the names of fields that hold the number of a configuration, but not those of counters.
 var numberName = regexp.MustCompile(`(?i)^((last|max|cur|current)?(config|conf|cfg)?)num$`)
 
-// findFallingNumbers finds applied entries that lower the number of a configuration. A reset to 0 doesn't count, because
-// it belongs to deleting a shard.
-func (b *builder) findFallingNumbers() (findings []finding) {
-	falls := func(v *variable, before, after *exectrace.Value) bool {
-		isNumber := !v.ofKey && !v.byOthers && numberName.MatchString(v.path.LastField())
-		return isNumber && before != nil && after != nil && 0 < after.Number && after.Number < before.Number
+// numberFalls reports whether a change lowers the number of a configuration. A reset to 0 doesn't count, because it
+// belongs to deleting a shard.
+func numberFalls(v *variable, before, after *exectrace.Value) bool {
+	isNumber := !v.ofKey && !v.byOthers && numberName.MatchString(v.path.LastField())
+	if !isNumber || before == nil || after == nil {
+		return false
 	}
+	return 0 < after.Number && after.Number < before.Number
+}
+
+// findFallingNumbers finds applied entries that lower the number of a configuration.
+func (b *builder) findFallingNumbers() (findings []finding) {
 	for _, r := range b.changes {
-		if r.change.has(falls) && r.change.turn.hasCommand {
+		if r.change.has(numberFalls) && r.change.turn.hasCommand {
 			findings = append(findings, finding{kind: NumberGoesBack, row: r, reason: i18n.Sprintf(
 				"%v goes back to the number of an older configuration.", "%v 退回到了更旧的配置编号。", r.who)})
 		}

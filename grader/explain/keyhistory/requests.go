@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/shards"
 	"github.com/raftlab/raftlab/internal/check"
@@ -324,33 +323,6 @@ func (b *builder) addOperations() {
 			b.add(b.controllerRow(o))
 		}
 	}
-}
-
-// listControllerCalls returns the history for a test of the controller until 2024, which has no keys: the last changes,
-// each with the reply that ended it. The failure itself shows the configuration that followed.
-func (s *scope) listControllerCalls() *grader.KeyHistory {
-	changes := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool {
-		return o.end < 0 || !(o.changesConfig() || o.method() == "Move")
-	})
-	if len(changes) == 0 || s.Full {
-		return nil
-	}
-	slices.SortFunc(changes, func(x, y *operation) int { return x.end - y.end })
-
-	h := &grader.KeyHistory{Title: i18n.New("The last calls that change the configuration", "最后几次修改配置的调用")}
-	for _, o := range changes[max(0, len(changes)-focusedRows):] {
-		r := grader.KeyRow{Time: s.Time(o.end), Server: o.node, Who: s.nameOf(o.node), What: i18n.Sprintf(
-			"%s returns (called at %s)", "%s 返回（%s 调用）", shorten(o.text, maxCall), seconds(s.Time(o.begin)))}
-		if c := s.lastAnswer(o); c != nil {
-			r.Details = s.describeTries(o, c)
-			if !c.byLeader && len(s.leads) > 0 {
-				r.Details[0] = r.Details[0].Add(i18n.New(", and was not the leader then", "，当时它不是领导者"))
-			}
-		}
-		h.Rows = append(h.Rows, r)
-	}
-	s.addAppliedCode(&h.Rows[len(h.Rows)-1], changes[len(changes)-1])
-	return h
 }
 
 // lastAnswer returns the RPC that decided an operation's result. For a stuck operation, it returns the last RPC that

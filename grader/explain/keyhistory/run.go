@@ -4,6 +4,7 @@ package keyhistory
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -97,7 +98,7 @@ func newRun(t *exectrace.Trace, f Failure) *run {
 	r.indexTurns()
 	r.labelOperations()
 	if f.Property != check.LogSize {
-		r.failed = r.findFailedOperation()
+		r.failed = r.operationByID(cmp.Or(f.Stuck, f.Judged))
 	}
 	return r
 }
@@ -222,21 +223,14 @@ func (r *run) labelOperations() {
 	r.operations = slices.DeleteFunc(r.operations, func(o *operation) bool { return o.id == 0 })
 }
 
-// findFailedOperation returns the operation that is stuck, or the one whose result made the run fail.
-func (r *run) findFailedOperation() (failed *operation) {
-	id := r.failure.Stuck
-	if list := r.failure.Operations; len(list) > 0 {
-		id = slices.MaxFunc(list, func(a, b check.Operation) int { return int(a.Return - b.Return) }).ID
-	}
-
+// operationByID returns nil if the trace lacks the operation, or if id is 0.
+func (r *run) operationByID(id uint64) *operation {
 	for _, o := range r.operations {
-		// Without an ID, the test's script has rejected a result. It does so as soon as the operation returns.
-		rejected := id == 0 && o.end >= 0 && r.Time(o.end) == r.failure.Time
-		if o.id == id || rejected {
-			failed = o
+		if o.id == id {
+			return o
 		}
 	}
-	return failed
+	return nil
 }
 
 func (r *run) indexLives() {

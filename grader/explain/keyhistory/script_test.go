@@ -466,6 +466,9 @@ func (s *script) move(num, from, to int) {
 // fail ends the run with operations that contradict each other.
 func (s *script) fail(p check.Property, operations ...check.Operation) {
 	s.failure.Property, s.failure.Operations, s.failure.Time = p, operations, s.now
+	if len(operations) > 0 {
+		s.failure.Judged = slices.MaxFunc(operations, func(a, b check.Operation) int { return int(a.Return - b.Return) }).ID
+	}
 }
 
 // stall ends the run while the client's operation waits.

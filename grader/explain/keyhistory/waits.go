@@ -1,13 +1,15 @@
 package keyhistory
 
-// This file explains an operation that is stuck or slow. The code in which it waits is usually correct, so it is quoted
-// only with evidence against it. Otherwise, the history tells how far the operation got, and when.
+// This file explains an operation that is stuck or slow. It shows whoever must act next: the client, the code that keeps
+// building the same reply, or a server that holds the request. The code in which a server waits is usually correct, so
+// the history then only tells how far the operation got, and when.
 
 import (
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -32,11 +34,84 @@ func (r *run) requestsOf(o *operation) []*call {
 	return slices.DeleteFunc(slices.Clone(o.calls), func(c *call) bool { return !r.storesKeys(c.request.Peer) })
 }
 
+// findNextActor explains the stuck operation by whoever must act next. It returns nil if that is a server which holds
+// the request. The history then shows the server's times (see describeStages).
+func (b *builder) findNextActor() *finding {
+	if b.failedRow() == nil {
+		return nil
+	}
+	if b.hasStoppedAsking(b.failed) {
+		return b.describeSilentClient()
+	}
+
+	for _, find := range []func() *finding{
+		// A server is right to refuse as long as it lacks a change or the shard, so whoever must bring that comes first.
+		b.findOldState, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal,
+		// The client must act if it asks nobody who could answer.
+		b.findSkippedLeader, b.findLoopOnStore,
+		// Otherwise, only another reply would get it further.
+		b.findRepeatedAnswer,
+	} {
+		if f := find(); f != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+// hasStoppedAsking reports whether the client of a stuck operation has no call under way, and has begun none for a
+// while. A call whose request or reply was lost is still under way until it fails, which can take seconds.
+func (r *run) hasStoppedAsking(o *operation) bool {
+	isLongAgo := func(at int) bool { return at >= 0 && r.End-r.Time(at) > patience }
+	isOver := func(c *call) bool { return isLongAgo(c.returned) || (r.hasFailed(c) && isLongAgo(c.sent)) }
+	return o.crash < 0 && isLongAgo(o.begin) && every(o.calls, isOver)
+}
+
+// hasFailed reports whether a call has returned without a reply. Its goroutine has then gone on, or has ended.
+func (r *run) hasFailed(c *call) bool {
+	return c.isLost() && (r.GoroutineAt(c.sent).Last > c.sent || r.Exited[r.Marks[c.sent].Goroutine])
+}
+
+// describeSilentClient quotes the statement in which the client of the stuck operation waits, or else its last one.
+func (b *builder) describeSilentClient() *finding {
+	o, r := b.failed, b.failedRow()
+	last := b.Last(o.node, o.begin, len(b.Marks), func(s *statement) bool { return s.Function.Name.Name == o.method() })
+	last = b.GoroutineAt(last).Last
+	r.call, r.code, r.isContext = nil, validPositions(last), true
+	if wait := b.findOnlyWait(last); wait >= 0 {
+		r.code, r.waitsInCode = []int{wait}, true
+	}
+
+	since := o.begin
+	if len(o.calls) > 0 {
+		since = o.calls[len(o.calls)-1].sent
+	}
+	return &finding{row: r, reason: i18n.Sprintf(
+		"%v has no call under way. From %s to %s, it sends no further request.",
+		"%v 没有正在进行的调用。从 %s 到 %s，它没有再发送请求。", r.who, seconds(b.Time(since)), seconds(b.End))}
+}
+
+// findOnlyWait returns the statement in which a goroutine waits, given its last position. The trace lists a whole basic
+// block in advance, so the result is -1 unless that block has exactly one statement that can wait.
+func (r *run) findOnlyWait(last int) int {
+	waits := func(s *statement) bool {
+		return s.Receives() || s.Sends() || s.Call("Lock", "RLock", "Wait", "Sleep") != nil
+	}
+	at := r.FindInBlock(last, waits)
+	if at < 0 || r.Exited[r.Marks[at].Goroutine] {
+		return -1
+	}
+	if r.Marks[at].InBlock && r.FindInBlock(at-1, waits) >= 0 {
+		return -1
+	}
+	return at
+}
+
 // findSkippedLeader finds a stuck client that keeps sending to a group, but not to its leader.
 func (b *builder) findSkippedLeader() *finding {
 	r, tries := b.failedRow(), b.requestsOf(b.failed)
 	leader, skipping := b.skipsLeader(tries)
-	if r == nil || skipping == nil {
+	if skipping == nil {
 		return nil
 	}
 
@@ -94,15 +169,15 @@ func (s *scope) isSenderSuspect(tries []*call) bool {
 	return skipping != nil || every(recent, func(c *call) bool { return c.arrived < 0 })
 }
 
-// findRepeatedAnswer finds a stuck operation that gets the same reply from a leader again and again. If that reply is a
-// result, the clerk should have returned it. If it is a refusal, the handler is suspect, unless Raft never delivered
-// the command.
-func (b *builder) findRepeatedAnswer() *finding {
-	answers := slices.DeleteFunc(b.requestsOf(b.failed), func(c *call) bool { return !c.byLeader || c.returned < 0 })
-	if !b.failed.hasKey || len(answers) == 0 {
-		return nil
+// repeatedAnswer returns the last RPC of a stuck Get or write if one leader has given it the same reply again and again,
+// and otherwise nil. It also returns the number of these replies.
+func (r *run) repeatedAnswer(o *operation) (last *call, count int) {
+	answers := slices.DeleteFunc(r.requestsOf(o), func(c *call) bool { return !c.byLeader || c.returned < 0 })
+	if !o.hasKey || len(answers) == 0 {
+		return nil, 0
 	}
-	last, count := answers[len(answers)-1], 0
+
+	last = answers[len(answers)-1]
 	for _, c := range slices.Backward(answers) {
 		if c.request.Peer != last.request.Peer || !slices.Equal(c.reply.Data, last.reply.Data) {
 			break
@@ -110,27 +185,52 @@ func (b *builder) findRepeatedAnswer() *finding {
 		count++
 	}
 	const minRepeats = 3 // a handler may take a second to give up
-	if count < minRepeats || b.End-last.reply.T > patience {
+	if count < minRepeats || r.End-last.reply.T > patience {
+		return nil, 0
+	}
+	return last, count
+}
+
+// isResult reports whether the reply to c has one of the errors with which an operation ends.
+func (s *scope) isResult(c *call) bool {
+	return s.isAnswered(c) && slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, s.fieldText(c.reply, "Err"))
+}
+
+// isLeftEmpty reports whether a server has applied the command of c, and then replied without setting any field.
+func (r *run) isLeftEmpty(c *call) bool { return r.deliveryFor(c) != nil && r.isEmpty(c.reply) }
+
+// mayRefuseShard reports whether the reply to c can mean that the group doesn't serve the shard. The check that refuses
+// is then usually right, and the question is why the shard isn't there.
+func (s *scope) mayRefuseShard(c *call) bool {
+	return s.isSharded() && s.isAnswered(c) && !s.isResult(c) && !s.isLeftEmpty(c)
+}
+
+// findRepeatedAnswer quotes the code that builds a leader's repeated reply. If that reply is a result, it quotes the
+// clerk, which should have returned it. It returns nil if the handler only waited in vain for Raft.
+func (b *builder) findRepeatedAnswer() *finding {
+	o, r := b.failed, b.failedRow()
+	last, count := b.repeatedAnswer(o)
+	if last == nil || b.mayRefuseShard(last) {
 		return nil
 	}
 
-	r, server, reply := b.failedRow(), b.serverName(last.request.Peer), b.formatMessage(last.reply)
-	startsMeanwhile := func(s *exectrace.Start) bool {
-		return b.nodeAt(s.At) == last.request.Peer && last.arrived <= s.At && s.At <= last.answered
-	}
-	skipsRaft := len(b.Log.Starts) > 0 && !slices.ContainsFunc(b.Log.Starts, startsMeanwhile)
-	var reason i18n.Text
-	switch err := b.fieldText(last.reply, "Err"); {
-	case slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, err) && b.isAnswered(last):
-		r.code = b.findClientDecisions(b.failed, b.failed.begin, r.at)
+	server, reply := b.serverName(last.request.Peer), b.formatMessage(last.reply)
+	reason := i18n.Sprintf("%v is the leader, but answers %d requests of this %s with %s.",
+		"%[1]v 是领导者，却对这次 %[3]s 的 %[2]d 个请求都回复了 %[4]s。", server, count, o.method(), reply)
+
+	switch {
+	case b.isResult(last):
+		r.code = b.findClientDecisions(o, o.begin, r.at)
 		reason = i18n.Sprintf("%v answers %d requests of this %s with %s, but %v goes on.",
-			"%[1]v 对这次 %[3]s 的 %[2]d 个请求都回复了 %[4]s，但%[5]v 仍不返回。", server, count, b.failed.method(), reply, r.who)
-	case b.isSharded() && b.isAnswered(last):
-		return nil // the group may be right to refuse, because the shard hasn't arrived
-	case skipsRaft || b.deliveryFor(last) != nil:
+			"%[1]v 对这次 %[3]s 的 %[2]d 个请求都回复了 %[4]s，但%[5]v 仍不返回。", server, count, o.method(), reply, r.who)
+	case b.isLeftEmpty(last):
+		decision := b.findDecision(last)
+		r.code = slices.Concat(b.findReturnAfter(decision), decision, b.findLastCondition(last))
+	case b.deliveryFor(last) != nil, b.skipsRaft(last):
 		r.code = slices.Concat(b.findLastCondition(last), b.findReplyWrite(last))
-		reason = i18n.Sprintf("%v is the leader, but answers %d requests of this %s with %s.",
-			"%[1]v 是领导者，却对这次 %[3]s 的 %[2]d 个请求都回复了 %[4]s。", server, count, b.failed.method(), reply)
+		for _, at := range b.findReplyWrite(last) {
+			r.place = place.Assigns(b.Trace, at, "Err")
+		}
 	default:
 		return nil
 	}
@@ -138,11 +238,20 @@ func (b *builder) findRepeatedAnswer() *finding {
 	return &finding{row: r, reason: reason}
 }
 
+// skipsRaft reports whether a server answered c without any call of Start, in a trace that records such calls.
+func (r *run) skipsRaft(c *call) bool {
+	startsMeanwhile := func(s *exectrace.Start) bool {
+		return r.nodeAt(s.At) == c.request.Peer && c.arrived <= s.At && s.At <= c.answered
+	}
+	return len(r.Log.Starts) > 0 && !slices.ContainsFunc(r.Log.Starts, startsMeanwhile)
+}
+
 // findLoopOnStore finds a stuck controller or clerk that waits for no group. It only keeps asking the store of the
 // configurations, which answers.
 func (b *builder) findLoopOnStore() *finding {
 	o, r, config := b.failed, b.failedRow(), b.newestConfig()
-	if r == nil || !b.isSharded() || (o.hasKey && (config == nil || config.OwnerOf(b.shard) == 0)) {
+	hasOwner := config != nil && config.OwnerOf(b.shard) != 0
+	if !b.isSharded() || (o.hasKey && !hasOwner) {
 		return nil // a clerk is right to wait until its shard has an owner
 	}
 
