@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/courseyear"
+	"github.com/raftlab/raftlab/internal/protocol/history"
 )
 
 // This file helps to decide whether a failure of a service, such as a key/value store, comes from the service or from
@@ -51,16 +52,17 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) (none di
 			return none
 		}
 		if out.Failure != nil {
-			return noteFailureOnReference(t, out.Failure)
+			return noteFailureOnReference(t, out.Failure, history.HasLocks(p.Lab().Service.Model))
 		}
 		fuel += out.Run.Fuel
 	}
 	return notePassOnReference(t, passed)
 }
 
-// noteFailureOnReference sends the student to the service, unless the failing run itself shows where to look. A
-// failure of another check may come from a second bug, so it tells nothing about this one.
-func noteFailureOnReference(t *grader.TestResult, onReference *grader.Failure) diagnosis.Note {
+// noteFailureOnReference sends the student to the code that the lab is about, which is a service or a lock, unless the
+// failing run itself shows where to look. A failure of another check may come from a second bug, so it tells nothing
+// about this one.
+func noteFailureOnReference(t *grader.TestResult, onReference *grader.Failure, testsLock bool) diagnosis.Note {
 	f := t.Failure
 	isOtherCheck := ranking.FailedCheck(f) != ranking.FailedCheck(onReference)
 	if isOtherCheck || f.Cause.IsProven() || f.Kind == check.Fault || raftBrokeRule(t) {
@@ -70,6 +72,11 @@ func noteFailureOnReference(t *grader.TestResult, onReference *grader.Failure) d
 	note := i18n.Sprintf(
 		"This test also fails on the reference Raft (%s), so check the service first.",
 		"在参考 Raft 上，你的服务也没有通过这个测试（%s），所以请先检查服务。", onReference.Property)
+	if testsLock {
+		note = i18n.Sprintf(
+			"This test also fails on the reference Raft (%s), so check package lock first.",
+			"在参考 Raft 上，这个测试也没有通过（%s），所以请先检查 lock 包。", onReference.Property)
+	}
 	// As the first piece of evidence, the note also replaces a weaker observation in a short report.
 	return diagnosis.Note{Text: note, IsFirst: true, IsKey: true}
 }
@@ -104,7 +111,10 @@ func suggestComparison(lab *grader.Lab, res *grader.Result) {
 }
 
 func comparisonAdvice(t *grader.TestResult) i18n.Text {
-	advice := i18n.New("To test the service alone, use --raft reference.", "要单独测试服务，请使用 --raft reference。")
+	// Nothing has built the service on the reference Raft yet, so it is unknown whether that works.
+	advice := i18n.New(
+		"To test the service alone, use --raft reference, unless it calls methods that you added to Raft.",
+		"要单独测试服务，请使用 --raft reference，除非服务调用了你给 Raft 添加的方法。")
 	if pointsToRaft(t) {
 		return i18n.New("The mistake may be in your Raft. ", "错误可能在你的 Raft 中。").Add(advice)
 	}

@@ -71,8 +71,7 @@ func TestRaftIsNamedOnlyWithEvidence(t *testing.T) {
 		{"a stall without a cause", grader.Failure{Violation: grader.Violation{Property: string(check.ClientProgress)}}, false},
 	} {
 		result := &grader.TestResult{Failure: &c.failure}
-		notePassOnReference(result, 3)
-		if got := c.failure.Evidence != nil; got != c.want {
+		if got := !notePassOnReference(result, 3).Text.IsZero(); got != c.want {
 			t.Errorf("%s: a pass on the reference Raft gets a note is %t, want %t", c.name, got, c.want)
 		}
 		if advice := comparisonAdvice(result).En; strings.Contains(advice, "your Raft") != c.want {
@@ -87,12 +86,19 @@ func TestOnlyTheSameFailureOnTheReferenceRaftPointsToTheService(t *testing.T) {
 		Violation: grader.Violation{Property: string(check.ClientProgress)},
 		Facts:     grader.Facts{StuckOperation: 1},
 	}
-	for onReference, want := range map[*grader.Failure]int{&slow: 1, &stuck: 0} {
-		result := &grader.TestResult{Failure: new(slow)}
-		noteFailureOnReference(result, onReference)
-		if got := result.Failure.KeyEvidence; len(got) != want {
-			t.Errorf("stuck operation %d: got %v, want %d notes", onReference.StuckOperation, got, want)
+	for onReference, want := range map[*grader.Failure]bool{&slow: true, &stuck: false} {
+		note := noteFailureOnReference(&grader.TestResult{Failure: new(slow)}, onReference, false)
+		if got := !note.Text.IsZero(); got != want {
+			t.Errorf("stuck operation %d: there is a note is %t, want %t", onReference.StuckOperation, got, want)
 		}
+	}
+}
+
+func TestAFailureOfALockOnTheReferenceRaftPointsToTheLock(t *testing.T) {
+	f := &grader.Failure{Violation: grader.Violation{Property: string(check.MutualExclusion)}}
+	got := noteFailureOnReference(&grader.TestResult{Failure: f}, f, true).Text.En
+	if want := "check package lock first"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q in it", got, want)
 	}
 }
 
