@@ -197,9 +197,13 @@ var clientSentences = []causeSentence{
 				return e.T <= c.time && bytes.Contains(e.Data, []byte(`{"Num":`))
 			}), "it has sent a configuration")
 		}},
-	{"raft-silent", "Server # calls Start, but Raft delivers nothing to its service in the last # s. " +
-		"The same holds for all # servers that client # reaches.",
-		func(c *claim, _, seconds, servers, client int) {
+	{"raft-silent", "Server # is the leader and calls Start, but Raft delivers nothing to its service in the last # s.",
+		func(c *claim, server, seconds int) {
+			c.require(c.leadsAt(c.time) && !c.isDeposed(c.time, c.end), "it is and stays the leader")
+			c.requireNoCommits(seconds, func(sender int) bool { return sender == server })
+		}},
+	{"raft-silent", "In the last # s, Raft delivers nothing to the service on any of the # servers that client # reaches.",
+		func(c *claim, seconds, servers, client int) {
 			from := c.end - sim.Time(seconds)*sim.Second
 			o := c.requireOperation(client, "", "waits all that time", func(o *clientCall) bool {
 				return o.end == nil && o.begin.T <= from
@@ -210,14 +214,7 @@ var clientSentences = []causeSentence{
 				})
 			}
 			c.require(reached(c.server) && c.countServers(reached) == servers, "it reaches %d servers", servers)
-
-			commits := map[int]bool{}
-			for _, m := range c.messages {
-				if m.T >= from && m.request == nil && m.method == "AppendEntries" && reached(m.Node) {
-					commits[m.commit()] = true
-				}
-			}
-			c.require(len(commits) <= 1, "the commit index stays the same")
+			c.requireNoCommits(seconds, reached)
 		}},
 	{"raft-silent", "Server # calls Start in NAME and stays the leader, but Raft delivers nothing to its service in the last # s.",
 		func(c *claim, _ int, _ string, seconds int) {
@@ -315,6 +312,31 @@ var clientSentences = []causeSentence{
 			c.require(client != holder, "another client holds the lock")
 			c.requireOperation(rival, "Acquire", "returns later", func(o *clientCall) bool { return o.end != nil && o.end.T > c.time })
 		}},
+	{"lease-cut-short", "Client #'s Acquire overwrites the value with which client # holds the lock. " +
+		"It first received that value SECONDS s earlier, but a lease lasts # s.",
+		func(c *claim, client, holder int, waited string, lease int) {
+			value := c.requireWriteOfLock(client, "Acquire").field("Expect").Text
+			c.requireOperation(holder, "Acquire", "has written that value", func(o *clientCall) bool {
+				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return m.field("Value").Text == value })
+			})
+
+			seconds, _ := strconv.ParseFloat(waited, 64)
+			received := c.time - sim.Time(seconds*float64(sim.Second))
+			hasValueBy := func(t sim.Time) bool {
+				return slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
+					return m.Peer == c.server && m.arrivedBy(t) && m.field("Value").Text == value
+				})
+			}
+			c.require(hasValueBy(received+sim.Millisecond), "it has received the value by then")
+			c.require(!hasValueBy(received-sim.Millisecond), "it has not received the value earlier")
+			c.require(seconds < float64(lease), "that is less than a lease")
+		}},
+	{"token-erased", "Client #'s Release stores an empty value under the lock's key. " +
+		"The next write is that of client #'s Acquire.",
+		func(c *claim, client, next int) {
+			c.require(c.requireWriteOfLock(client, "Release").field("Value").Text == `""`, "the value is empty")
+			c.requireOperation(next, "Acquire", "returns later", func(o *clientCall) bool { return o.end != nil && o.end.T > c.time })
+		}},
 	{"version-ignored", "Server # answers OK to two different Puts for version # of the lock's key.",
 		func(c *claim, _, version int) {
 			accepted := filter(c.messages, func(m *rpcMessage) bool {
@@ -323,6 +345,27 @@ var clientSentences = []causeSentence{
 			})
 			c.require(len(accepted) > 1, "it accepts two such Puts")
 		}},
+}
+
+// requireNoCommits requires that the heartbeats of the chosen servers all have one commit index in the last seconds.
+func (c *claim) requireNoCommits(seconds int, isChosen func(server int) bool) {
+	from := c.end - sim.Time(seconds)*sim.Second
+	commits := map[int]bool{}
+	for _, m := range c.messages {
+		if m.T >= from && m.request == nil && m.method == "AppendEntries" && isChosen(m.Node) {
+			commits[m.commit()] = true
+		}
+	}
+	c.require(len(commits) <= 1, "the commit index stays the same")
+}
+
+// requireWriteOfLock returns the request that a client's Acquire or Release sends at c.time.
+func (c *claim) requireWriteOfLock(client int, name string) (request *rpcMessage) {
+	c.requireOperation(client, name, "sends a request at that time", func(o *clientCall) bool {
+		request = findFirst(o.requests, func(m *rpcMessage) bool { return m.T == c.time })
+		return request != nil
+	})
+	return request
 }
 
 // requireTwoServers requires that a server handles an event at the time of the claim, and that `other` is a server.
