@@ -8,10 +8,7 @@
 package opening
 
 import (
-	"cmp"
-	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -19,7 +16,6 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/check/propertyname"
 	"github.com/raftlab/raftlab/internal/i18n"
-	"github.com/raftlab/raftlab/internal/lab/courseyear"
 )
 
 // An Opening is the beginning of a failure's explanation, in reading order. Only Message is always present.
@@ -30,8 +26,10 @@ type Opening struct {
 	Notes []i18n.Text `json:"notes,omitempty"`
 
 	Cause *grader.Cause `json:"cause,omitempty"`
-	// Proven is set if Cause is a mistake that led to the failure. Otherwise, Cause is only a place to start looking.
+	// Proven is set if Cause is a mistake that led to the failure. Otherwise, Cause is only an observation.
 	Proven bool `json:"proven,omitempty"`
+	// Missing describes the code that the student left out, unless Cause already does.
+	Missing i18n.Text `json:"missing,omitzero"`
 	// Conclusion is the contradiction in the history of a key. Without one, it sums up the timeline, unless Cause does.
 	Conclusion i18n.Text `json:"conclusion,omitzero"`
 	// Expected and Found are set if they add to the sentences above.
@@ -42,7 +40,7 @@ type Opening struct {
 
 	// Code is the code to quote below the sentences.
 	Code []Quote `json:"code,omitempty"`
-	// Line is the line that an editor should open.
+	// Line is the failure's place, which an editor may open. It is nil if there is none.
 	Line *Line `json:"line,omitempty"`
 	// Property names the failed check. It is empty if the grader itself failed.
 	Property i18n.Text `json:"property,omitzero"`
@@ -52,24 +50,21 @@ type Opening struct {
 func Of(f *grader.Failure) Opening {
 	o := Opening{
 		Message: f.Message, Notes: append(Withheld(f), Notes(f)...), Cause: f.Cause, Proven: f.Cause.IsProven(),
-		Conclusion: conclusion(f), Code: Code(f, false), Line: parsePlace(Place(f)), Property: property(f),
+		Conclusion: conclusion(f), Code: Code(f, false), Line: PlaceLine(PlaceOf(f)), Property: property(f),
+		Missing: Missing(f.Cause), Observation: Observation(f),
 	}
-	if lines := Leads(f); lines != nil && o.Line != nil {
-		o.Line.Function = lines[0].Function
-	}
-	if o.Line != nil {
-		o.Line.Panics = f.Property == string(check.NoPanic) && Place(f) == f.Code
-	}
-	if len(f.Evidence) > 0 && !slices.Contains(f.KeyEvidence, f.Evidence[0]) {
-		o.Observation = f.Evidence[0]
-	}
-
-	// The clients' operations and a panic's stack have their own sections.
-	hasSection := len(f.History) > 0 || f.StuckOperation != 0 || f.Kind == check.Fault
-	if NeedsDifference(f) && !MessageHasFound(f) && !hasSection {
+	if ShowsDifference(f) {
 		o.Expected, o.Found = f.Expected, f.Found
 	}
 	return o
+}
+
+// Observation returns the field of that name in the opening of f.
+func Observation(f *grader.Failure) i18n.Text {
+	if len(f.Evidence) == 0 || slices.Contains(f.KeyEvidence, f.Evidence[0]) {
+		return i18n.Text{}
+	}
+	return f.Evidence[0]
 }
 
 // Withheld returns the sentences about what the sandbox withheld from the given failing runs. They come before all
@@ -156,74 +151,24 @@ func property(f *grader.Failure) i18n.Text {
 	return name
 }
 
-// Place returns the most relevant position in the student's code, such as "raft/raft.go:42", or "" if none is known.
-// It is always the statement that a sentence is about. Other code may be quoted, but gets no mark.
-func Place(f *grader.Failure) string {
-	lines := Leads(f)
-	isFromHistory := CauseLines(f.Cause) == nil && !ShowsStall(f)
-	switch {
-	case lines == nil:
-		return StoppedAt(f)
-	case isFromHistory && (conclusion(f).IsZero() || lines[0].rank > 1):
-		return ""
-	case !isFromHistory && hasOnlyLines(f):
-		return ""
-	}
-	return lines[0].Place()
-}
-
-// StoppedAt returns the position at which the program was stopped, or "" if that says nothing about the failure. Busy
-// clerks make Raft do most of a service's work, so the budget for work usually runs out in a correct Raft.
-func StoppedAt(f *grader.Failure) string {
-	isInRaft := courseyear.IsFolderOf(path.Base(path.Dir(f.Code)), "raft")
-	if f.Servers > 0 && f.Property == string(check.Work) && isInRaft {
-		return ""
-	}
-	return f.Code
-}
-
-// hasOnlyLines reports whether the cause of a service's failure has no sentence, and only shows the code that waited or
-// answered.
-func hasOnlyLines(f *grader.Failure) bool {
+// IsExplained reports whether the cause of f says what went wrong, and has code to show.
+func IsExplained(f *grader.Failure) bool {
 	c := f.Cause
-	return f.Servers > 0 && c != nil && c.What.IsZero() && (c.Is(grader.CauseStall) || c.Kind == grader.CauseAnswer)
+	return f.Unfinished || (c != nil && len(c.Lines) > 0 && !c.What.IsZero())
 }
 
-// Leads returns the lines of f's cause, or else those of a flood's path or of the history of its key. The paths of a
-// stall replace that history, which may be about another server.
-func Leads(f *grader.Failure) []Line {
-	lines := CauseLines(f.Cause)
+// ShowsDifference reports whether a short explanation shows f.Expected and f.Found.
+func ShowsDifference(f *grader.Failure) bool {
 	switch {
-	case lines != nil:
-	case !ShowsStall(f):
-		lines = historyLines(f)
-	case isFlood(f):
-		lines = mainLines(pathsOf(f.Activity[0], nil)...)
+	case f.Expected.IsZero() && f.Found.IsZero():
+		return false
+	case len(f.History) > 0, f.StuckOperation != 0, f.Kind == check.Fault:
+		return false // the clients' operations and a panic's stack have their own sections
+	case !f.Found.IsZero() && strings.Contains(f.Message.En, f.Found.En):
+		return false // for example, the message about an exceeded limit has the number
 	}
-	slices.SortStableFunc(lines, func(a, b Line) int { return cmp.Compare(a.rank, b.rank) })
-	return lines
-}
-
-func parsePlace(place string) *Line {
-	colon := strings.LastIndexByte(place, ':')
-	n, err := strconv.Atoi(place[colon+1:])
-	if colon < 1 || err != nil || n < 1 {
-		return nil
-	}
-	return &Line{File: place[:colon], Line: n}
-}
-
-// NeedsDifference reports whether a short report should show f.Expected and f.Found. They add little once the cause is
-// known, unless they contain the clients' operations or the numbers of an exceeded budget.
-func NeedsDifference(f *grader.Failure) bool {
-	c := f.Cause
-	hasReason := f.Unfinished || (c != nil && len(c.Lines) > 0 && !c.What.IsZero())
-	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
-}
-
-// MessageHasFound reports whether f's message already contains f.Found, as the message about an exceeded limit does.
-func MessageHasFound(f *grader.Failure) bool {
-	return len(f.History) == 0 && !f.Found.IsZero() && strings.Contains(f.Message.En, f.Found.En)
+	// They add little once the cause is known, except for the numbers of an exceeded budget.
+	return !IsExplained(f) || f.Kind == check.Budget
 }
 
 // OtherEvidence returns the evidence of f that is not among the notes of its opening.
