@@ -30,7 +30,7 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) (none di
 	if o.OnReference == nil || !mayBeRaftOrService(t.Failure) {
 		return none
 	}
-	if opening.Place(t.Failure) != "" && !pointsToRaft(t) {
+	if opening.Subject(t.Failure) != "" && !pointsToRaft(t) {
 		return none // the report already sends the student to a line of the service, and neither outcome would change that
 	}
 
@@ -125,7 +125,7 @@ func comparisonAdvice(t *grader.TestResult) i18n.Text {
 func pointsToRaft(t *grader.TestResult) bool {
 	f := t.Failure
 	// A service that is busy calling Start is often stopped inside a correct Raft.
-	quotesRaft := f.Property != string(check.Work) && courseyear.IsFolderOf(path.Base(path.Dir(opening.Place(f))), "raft")
+	quotesRaft := f.Property != string(check.Work) && courseyear.IsFolderOf(path.Base(path.Dir(opening.Subject(f))), "raft")
 	return quotesRaft || causeIsInRaft(f) || raftBrokeRule(t)
 }
 

@@ -191,9 +191,9 @@ func Leads(f *grader.Failure) []Line {
 	return lines
 }
 
-// Place returns the position of the code that a sentence about f describes, or "" if the code is quoted without one.
+// Subject returns the position of the code that a sentence about f describes, or "" if the code is quoted without one.
 // It tells a search whether more evidence would help. It may be a bystander, so reports never print it.
-func Place(f *grader.Failure) string {
+func Subject(f *grader.Failure) string {
 	lines := Leads(f)
 	isFromHistory := CauseLines(f.Cause) == nil && !ShowsStall(f)
 	switch {
