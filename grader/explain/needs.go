@@ -7,6 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/timeline"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -20,9 +21,8 @@ func isDeadlock(f *grader.Failure) bool { return f.Property == string(check.NoDe
 
 // needsRaftTrace reports whether tracing the student's Raft statement by statement can help to explain why t failed.
 func needsRaftTrace(p *grader.Program, t *grader.TestResult) bool {
-	test, err := p.Lab().Test(t.Part, t.Name)
-	f := t.Failure
-	if err != nil || f == nil || f.Unfinished || !findsCauses(p.Lab()) {
+	test, f := traceableTest(p, t), t.Failure
+	if test == nil {
 		return false
 	}
 
@@ -46,10 +46,24 @@ func needsServiceTrace(p *grader.Program, t *grader.TestResult) bool {
 
 // canTraceService reports whether t is the failed test of a service, with a run that is worth repeating.
 func canTraceService(p *grader.Program, t *grader.TestResult) bool {
+	test := traceableTest(p, t)
+	if test == nil || t.Failure.Time == 0 {
+		return false
+	}
+	return test.Clients > 0 || test.Config.Component != ""
+}
+
+// traceableTest returns the lab's test for t, or nil unless t has a failure whose cause is worth a search. The cause
+// of an unfinished program is known: its missing code.
+func traceableTest(p *grader.Program, t *grader.TestResult) *script.Test {
+	if t.Failure == nil || t.Failure.Unfinished || !findsCauses(p.Lab()) {
+		return nil
+	}
 	test, err := p.Lab().Test(t.Part, t.Name)
-	f := t.Failure
-	inService := err == nil && f != nil && (test.Clients > 0 || test.Config.Component != "")
-	return inService && findsCauses(p.Lab()) && f.Time != 0 && !f.Unfinished
+	if err != nil {
+		return nil
+	}
+	return test
 }
 
 // hasOnlyStack reports whether the program ended with a panic or an exit, and only the lines in its stack are known so

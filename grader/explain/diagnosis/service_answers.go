@@ -95,7 +95,7 @@ func (r *serviceRun) findFalseAnswer() (first *falseAnswer) {
 		return nil
 	}
 	for _, p := range r.proposals {
-		if p.answered < 0 || p.answered > r.failedAt() || p.content == "" || !r.reportsSuccess(p) {
+		if !happensBefore(p.answered, r.failedAt()+1) || p.content == "" || !r.reportsSuccess(p) {
 			continue
 		}
 		switch a := r.checkAnswer(p); {

@@ -144,7 +144,7 @@ func changesError(o *operation, tries, heard []*timeline.Try) bool {
 // may derive its result from such a field. For example, it may turn {Err: OK, Found: false} into ErrNoKey.
 func hasOwnFields(t *timeline.Try) bool {
 	return slices.ContainsFunc(t.FieldNames(), func(name string) bool {
-		return name != "Err" && name != "Value" && name != "Version" && !strings.Contains(name, "Leader")
+		return !slices.Contains([]string{"Err", "Value", "Version"}, name) && !strings.Contains(name, "Leader")
 	})
 }
 

@@ -31,7 +31,7 @@ func (r *FailedRun) FitHints(x timeline.Explanation, measured int) timeline.Expl
 		x.Steps = r.Timeline.Follow(r.Violation, r.Messages, unsure, unsure.Tries[len(unsure.Tries)-2:]...)
 		hints = []i18n.Text{hintLockMaybe}
 	case r.hasKind(check.Fault):
-		if x.Advice == nil && !r.stoppedInRaft() && (r.violates(check.Memory) || r.violates(check.NoExit)) {
+		if x.Advice == nil && !r.stoppedInRaft() && r.violates(check.Memory, check.NoExit) {
 			hints = []i18n.Text{} // the default hints are about Raft
 		}
 	case r.violates(check.LogSize) && !r.Snapshots && r.sawPart(timeline.Compaction):
@@ -99,16 +99,23 @@ func (r *FailedRun) stoppedInRaft() bool {
 // refusesEveryPut reports whether the run made no progress because a client's Puts kept failing, and not because a
 // client was blocked.
 func (r *FailedRun) refusesEveryPut() bool {
+	if !r.violates(check.ClientProgress) || !r.failsAt("Put") {
+		return false
+	}
+	err := r.failedOperation().Err
+	return err == "ErrVersion" || err == "ErrNoKey"
+}
+
+// failsAt reports whether the failed operation has the given name.
+func (r *FailedRun) failsAt(name string) bool {
 	o := r.failedOperation()
-	return r.violates(check.ClientProgress) && o != nil && o.Name == "Put" &&
-		(o.Err == "ErrVersion" || o.Err == "ErrNoKey")
+	return o != nil && o.Name == name
 }
 
 // rejectsQuery reports whether the test has rejected the result of a Query of the controller until 2024. The default
 // hints are about the way in which Join and Leave divide the shards.
 func (r *FailedRun) rejectsQuery() bool {
-	o := r.failedOperation()
-	return r.violates(check.ShardAssignment) && r.group == nil && o != nil && o.Name == "Query"
+	return r.violates(check.ShardAssignment) && r.group == nil && r.failsAt("Query")
 }
 
 // rsmHints returns the hints for a test that calls Submit in package rsm directly, or nil.
@@ -152,7 +159,7 @@ func (r *FailedRun) shardHints() []i18n.Text {
 	switch {
 	case !stalled && !r.hasWrongAnswer() && !r.violates(check.ShardAssignment):
 		return nil
-	case o != nil && o.Name == "Leader": // MIT's tests of 2026 ask the clerk for a group's leader
+	case r.failsAt("Leader"): // MIT's tests of 2026 ask the clerk for a group's leader
 		return []i18n.Text{hintKnownLeader}
 	case r.asksOneServer():
 		return []i18n.Text{hintNextServer}

@@ -62,7 +62,7 @@ var leaseCutShort = &rule{
 // the order of their replies.
 func (r *serviceRun) readsOf(node int, w *lockWrite, until int) (reads []*try) {
 	for _, c := range r.tries {
-		isInTime := c.Node == node && 0 <= c.Returned && c.Returned <= until
+		isInTime := c.Node == node && happensBefore(c.Returned, until)
 		if isInTime && r.scalarIn(c.Record, "Key") == w.key && r.scalarIn(r.Record(c.Answered), "Value") == w.value {
 			reads = append(reads, c)
 		}

@@ -199,7 +199,7 @@ func (r *serviceRun) aimsAtHolder(c *lockConflict) bool {
 	w, request := c.replacing, c.replacing.tries[0].Record
 	namesValue := slices.ContainsFunc(r.scalarsIn(request), func(f payload.Field) bool { return f.Value.Text == c.taking.value })
 	return w.value != c.taking.value && slices.ContainsFunc(w.operation.tries, func(read *try) bool {
-		if read.Returned < 0 || read.Returned > w.call {
+		if !happensBefore(read.Returned, w.call) {
 			return false
 		}
 		reply := r.Record(read.Answered)

@@ -52,6 +52,9 @@ func (p *proposal) carries(o *clientOp) bool {
 	return strings.Contains(p.content, o.key) && strings.Contains(p.content, o.value)
 }
 
+// leadsAt reports whether p's server was the leader at its call of Start, and still is at a later trace position.
+func (p *proposal) leadsAt(at int) bool { return p.byLeader && !happensBefore(p.deposed, at+1) }
+
 func (r *serviceRun) groupOf(server int) int { return server / (r.symptom.Servers / r.symptom.Groups) }
 
 // indexProposals fills r.proposals, r.proposed and r.leads.
@@ -121,7 +124,7 @@ func (r *serviceRun) indexEntries() {
 			if p.committed < 0 {
 				p.committed = d.At
 			}
-			if !taken && p.delivery == nil && p.server == d.Server && p.byLeader && (p.deposed < 0 || d.At < p.deposed) {
+			if !taken && p.delivery == nil && p.server == d.Server && p.leadsAt(d.At) {
 				p.delivery, taken = d, true
 			}
 		}
@@ -209,7 +212,7 @@ func (r *serviceRun) findWakeup(p *proposal) (at int, source *exectrace.Delivery
 		}
 
 		d := r.lastDelivery(p.server, at)
-		if s.IsSignal || d == nil || d.Command == nil || d.Goroutine != m.Goroutine || (0 <= d.Done && d.Done < at) {
+		if s.IsSignal || d == nil || d.Command == nil || d.Goroutine != m.Goroutine || happensBefore(d.Done, at) {
 			return at, nil
 		}
 		if r.appliesInBatches(p.server) {

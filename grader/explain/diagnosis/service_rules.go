@@ -81,7 +81,7 @@ var raftSilent = &rule{
 
 		seconds := int(minRaftSilence / sim.Second)
 		for _, p := range r.proposals {
-			if p.start > o.begin && p.byLeader && p.deposed < 0 && reached[p.server] {
+			if p.start > o.begin && p.leadsAt(end) && reached[p.server] {
 				return r.newFinding(p.start, i18n.Sprintf(
 					"Server %d is the leader and calls Start, but Raft delivers nothing to its service in the last %d s.",
 					"服务器 %d 是领导者，并且调用了 Start，但在最后 %d 秒里 Raft 没有向它的服务交付任何内容。", p.server, seconds))
@@ -252,11 +252,11 @@ func (r *serviceRun) mayBeProposed(c *try) bool {
 		}
 		// A background goroutine may work for any request, even if an earlier handler has started it.
 		owner := r.RequestAt(p.start)
-		if owner == nil || owner == c.Request || (0 <= owner.Answered && owner.Answered < p.start) {
+		if owner == nil || owner == c.Request || happensBefore(owner.Answered, p.start) {
 			return true
 		}
 		// Another handler may propose a batch of commands, or an entry for whose delivery several reads wait.
-		return p.carries(c.operation) || (0 <= p.committed && p.committed < c.Answered)
+		return p.carries(c.operation) || happensBefore(p.committed, c.Answered)
 	})
 }
 

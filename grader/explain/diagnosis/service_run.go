@@ -238,12 +238,15 @@ func (r *serviceRun) isSuspect(o *clientOp) bool {
 	})
 }
 
+// happensBefore reports whether an event happens before the trace position `at`. The event -1 never happens.
+func happensBefore(event, at int) bool { return 0 <= event && event < at }
+
 func (o *clientOp) isLockOp() bool { return o.name == "Acquire" || o.name == "Release" }
 
 // answeredTry returns the RPC whose reply was the last to arrive before the operation returned, or nil.
 func (o *clientOp) answeredTry() (last *try) {
 	for _, rpc := range o.tries {
-		inTime := 0 <= rpc.Returned && rpc.Returned < o.end
+		inTime := happensBefore(rpc.Returned, o.end)
 		if inTime && (last == nil || rpc.Returned > last.Returned) {
 			last = rpc
 		}

@@ -25,7 +25,7 @@ func (r *run) isWrongAlone() bool {
 		return true
 	}
 	return !slices.ContainsFunc(r.operations, func(other *operation) bool {
-		return other != o && other.isWrite && other.key == o.key && other.begin < o.end
+		return other != o && other.writesTo(o.key) && other.begin < o.end
 	})
 }
 

@@ -25,20 +25,20 @@ func (o *operation) hasWritten() bool {
 // It prefers a write that the failure names. There is none if the test's script has rejected the Get.
 func (s *scope) findLostWrite() *operation {
 	get := s.failed
-	if get == nil || !get.hasKey || get.isWrite || get.end < 0 || s.lastAnswer(get) == nil {
+	if !get.isFinishedGet() || s.lastAnswer(get) == nil {
 		return nil
 	}
 
 	reply := string(s.lastAnswer(get).reply.Data)
 	// With the latest write first, the search for one that may replace a value ends at once.
 	puts := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool {
-		return !o.isWrite || o.key != get.key || o.begin >= get.end || o.method() == "Append"
+		return !o.writesTo(get.key) || o.begin >= get.end || o.method() == "Append"
 	})
 	slices.Reverse(puts)
 
 	named := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool { return !s.isSuspect(o) })
 	for _, o := range slices.Concat(named, s.operations) {
-		mayReplace := func(put *operation) bool { return put != o && (put.end < 0 || put.end > o.begin) }
+		mayReplace := func(put *operation) bool { return put != o && put.runsAfter(o.begin) }
 		isDue := o.key == get.key && o.hasWritten() && o.end < get.begin
 		if isDue && !slices.ContainsFunc(puts, mayReplace) && !strings.Contains(reply, o.value) {
 			return o
@@ -55,9 +55,7 @@ func (b *builder) findSource() *row {
 	}
 
 	answer := b.lastAnswer(b.failed)
-	removal := b.lastRow(func(r *row) bool {
-		return b.lost != nil && r.at < answer.answered && r.removes(b.lost.value)
-	})
+	removal := b.lastRowBefore(answer.answered, func(r *row) bool { return b.lost != nil && r.removes(b.lost.value) })
 	return cmp.Or(removal, b.lastChangeIn(answer.request.Peer, answer.answered))
 }
 
@@ -77,7 +75,7 @@ func (b *builder) findUnstoredWrite() *finding {
 	if r == nil || b.writes() == nil {
 		return nil
 	}
-	if r.call != nil && b.isAnswered(r.call) {
+	if b.isAnswered(r.call) {
 		r.code = b.findAcknowledgment(r.call)
 	}
 	if b.isNeverDelivered(r.operation) {
@@ -89,9 +87,9 @@ func (b *builder) findUnstoredWrite() *finding {
 
 // findMissingValue explains an answer from a server that lacks the last value that was stored before the operation.
 func (b *builder) findMissingValue() *finding {
-	answer := b.lastRow(func(r *row) bool { return r.operation == b.failed })
+	answer := b.rowOf(b.failed)
 	writes := b.writes()
-	write := b.lastRow(func(r *row) bool { return r.at < answer.at && slices.Contains(writes, r) })
+	write := b.lastRowBefore(answer.at, func(r *row) bool { return slices.Contains(writes, r) })
 	if answer.call == nil || write == nil || write.at > b.failed.begin {
 		return nil
 	}
@@ -103,7 +101,7 @@ func (b *builder) findMissingValue() *finding {
 
 	// `writes` lacks a write that gives the key a value that it has had before.
 	mayReplace := func(o *operation) bool {
-		inTime := o.isWrite && o.key == b.key && o.begin < answer.at && (o.end < 0 || o.end > write.at)
+		inTime := o.writesTo(b.key) && o.begin < answer.at && o.runsAfter(write.at)
 		succeedsLater := o != b.failed && o.begin > write.at && !strings.Contains(o.result, "Err")
 		return inTime && (succeedsLater || o.value == "" || slices.Contains(now.texts(), o.value))
 	}
@@ -112,7 +110,7 @@ func (b *builder) findMissingValue() *finding {
 	}
 
 	last := b.lastChangeIn(server, answer.at)
-	holder := b.lastRow(func(r *row) bool { return r.at < answer.at && r.change != nil && r.change.stored() == value })
+	holder := b.lastChange(answer.at, func(c *change) bool { return c.stored() == value })
 	if f := b.findBrokenMove(holder, answer); f != nil {
 		return f
 	}
@@ -140,11 +138,9 @@ func (b *builder) findBrokenMove(holder, end *row) *finding {
 	}
 	value, from, to := holder.change.stored(), b.groupNumber(holder.change.group), config.OwnerOf(b.shard)
 	lastRequest := func(id, until int) *row {
-		return b.lastRow(func(r *row) bool { return r.at < until && b.goesTo(r, id) && b.isAnswered(r.call) })
+		return b.lastRowBefore(until, func(r *row) bool { return b.reaches(r, id) })
 	}
-	gain := b.lastRow(func(r *row) bool {
-		return r.at < end.at && r.change != nil && b.groupNumber(r.change.group) == to && !r.change.onlyConfig()
-	})
+	gain := b.lastShardChangeIn(to, end.at)
 	arrives := func(r *row) bool {
 		return (r == gain || r.at > holder.at) && b.groupNumber(r.change.group) == to && r.change.last().state.holds(value)
 	}
@@ -178,11 +174,6 @@ func (b *builder) findBrokenMove(holder, end *row) *finding {
 	return f
 }
 
-func (b *builder) isAnsweredGet(r *row) bool {
-	o := r.operation
-	return o.hasKey && !o.isWrite && o.end >= 0 && r.call != nil && b.isAnswered(r.call)
-}
-
 // quoteBehindGet chooses the code for a finding about a Get's wrong answer. The Get has often only noticed the damage,
 // so its own code needs evidence.
 func (b *builder) quoteBehindGet(f *finding) {
@@ -204,7 +195,7 @@ func (b *builder) findUnseenWrite(get *call) *row {
 	if b.lost == nil || slices.ContainsFunc(slices.Concat(b.versions...), stores) || b.describeNoDelivery(get) != nil {
 		return nil
 	}
-	return b.lastRow(func(r *row) bool { return r.operation == b.lost && r.call != nil && b.isAnswered(r.call) })
+	return b.lastRow(func(r *row) bool { return r.operation == b.lost && b.isAnswered(r.call) })
 }
 
 // findAcknowledgment returns the statement with which a server decided to acknowledge a write: in the applier if Raft
@@ -240,9 +231,8 @@ func (b *builder) isSuspectGet(get *call) bool {
 
 // isInOtherGroup reports whether another group than the one that answers a Get was the last to get a value for the key.
 func (b *builder) isInOtherGroup(get *call) bool {
-	last := b.lastRow(func(r *row) bool {
-		c := r.change
-		return c != nil && r.at < get.answered && c.stored() != "" && !c.versions[0].previous.holds(c.stored())
+	last := b.lastChange(get.answered, func(c *change) bool {
+		return c.stored() != "" && !c.versions[0].previous.holds(c.stored())
 	})
 	return last != nil && last.change.group != b.groupOf(get.request.Peer)
 }

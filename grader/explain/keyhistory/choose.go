@@ -27,7 +27,7 @@ func (b *builder) failedRow() *row {
 	if b.failed == nil {
 		return nil
 	}
-	own := b.lastRow(func(r *row) bool { return r.operation == b.failed })
+	own := b.rowOf(b.failed)
 	if b.failed.hasKey || b.failed.end < 0 {
 		return own
 	}
@@ -81,8 +81,8 @@ func (b *builder) chooseCode(f *finding) {
 	}
 
 	// A Get has usually only noticed the damage, so without a finding about its code, other code may matter more.
-	hasWrongResult := r == b.failedRow() && !b.onlyWaits(b.failed)
-	if hasWrongResult && r.code == nil && b.isAnsweredGet(r) {
+	isWrongGet := r == b.failedRow() && b.failed.isFinishedGet() && !b.onlyWaits(b.failed)
+	if isWrongGet && r.code == nil && b.isAnswered(r.call) {
 		b.quoteBehindGet(f)
 		return
 	}
@@ -119,11 +119,11 @@ func (b *builder) keepRelevantRows(f *finding) {
 // findRequestFor returns the request behind a change, if the server is handling just one that can have caused it.
 func (b *builder) findRequestFor(r *row) (only *call) {
 	for _, c := range b.calls {
-		if c.request.Peer != r.node || c.arrived < 0 || c.arrived > r.at || c.answered < r.at {
+		if c.request.Peer != r.node || !happensBy(c.arrived, r.at) || c.answered < r.at {
 			continue
 		}
 		o := c.operation
-		writes := o != nil && o.key == b.key && o.isWrite && strings.HasSuffix(r.change.stored(), o.value)
+		writes := o != nil && o.writesTo(b.key) && strings.HasSuffix(r.change.stored(), o.value)
 		if writes || (b.isMove(c) && b.concernsShard(c)) {
 			if only != nil {
 				return nil

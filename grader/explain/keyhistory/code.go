@@ -212,7 +212,7 @@ func (b *builder) findCode(r *row) []int {
 		return append(r.code, b.findClientDecisions(c.operation, r.at, c.sent)...)
 	case r.code != nil || r.operation == nil || b.onlyWaits(r.operation):
 		return r.code
-	case c != nil && b.isAnswered(c):
+	case b.isAnswered(c):
 		return b.findDecision(c)
 	}
 	return b.findClientDecisions(r.operation, r.operation.begin, r.at)

@@ -26,8 +26,7 @@ func (r *run) deliveryFor(c *call) *delivery {
 		}
 		for _, d := range r.Log.Deliveries {
 			isInTime := d.Server == c.request.Peer && start.At < d.At && d.At < c.answered
-			// A new leader may have put another command at the index.
-			if isInTime && d.Index == start.Index && isSameCommand(d.Command, start.Command) {
+			if isInTime && delivers(d, start) {
 				return d
 			}
 		}
@@ -45,19 +44,25 @@ func (s *scope) findProposal(at int) *exectrace.Start {
 		if applied == nil || applied.Goroutine != s.Marks[at].Goroutine {
 			continue // the message is still in a queue, or another goroutine has it
 		}
-		if 0 <= applied.Done && applied.Done < at {
+		if happensBy(applied.Done, at-1) {
 			return nil
 		}
 
 		for _, start := range slices.Backward(s.Log.Starts) {
 			inGroup := s.groupOf(s.nodeAt(start.At)) == s.groupOf(d.Server)
-			if inGroup && start.At < d.At && start.Index == d.Index && isSameCommand(start.Command, d.Command) {
+			if inGroup && start.At < d.At && delivers(d, start) {
 				return start
 			}
 		}
 		return nil
 	}
 	return nil
+}
+
+// delivers reports whether d has the entry of a call of Start. The index isn't enough, because a new leader may have put
+// another command there.
+func delivers(d *delivery, start *exectrace.Start) bool {
+	return d.Index == start.Index && isSameCommand(d.Command, start.Command)
 }
 
 // isSameCommand reports whether two commands are readable, and equal after encoding.
@@ -144,7 +149,7 @@ func mayPassOn(s *statement) bool {
 // was done with the delivery at the position `at`, because an applier that waits for a lock hasn't decided anything yet.
 func (s *scope) findFinalDecision(d *delivery, at int) []int {
 	applied := s.applicationOf(d, at)
-	if applied == nil || applied.Done < 0 || applied.Done > at {
+	if applied == nil || !happensBy(applied.Done, at) {
 		return nil
 	}
 	return s.findLastDecision(s.statementsAfter(applied, at))

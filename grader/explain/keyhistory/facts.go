@@ -26,31 +26,11 @@ func (b *builder) findFact() *finding {
 	}
 	for _, check := range checks {
 		// The trace goes on after the failing operation, and may end in the middle of a later move.
-		if f := check(); f != nil && (b.failed.end < 0 || f.row.at <= b.failed.end) {
+		if f := check(); f != nil && b.failed.runsAfter(f.row.at-1) {
 			return f
 		}
 	}
 	return nil
-}
-
-// lastRow returns the last row that `ok` accepts, or nil.
-func (b *builder) lastRow(ok func(*row) bool) *row {
-	for _, r := range slices.Backward(b.rows) {
-		if ok(r) {
-			return r
-		}
-	}
-	return nil
-}
-
-// lastChangeIn returns the last row before a position in which a server's group changes a variable, or nil.
-func (b *builder) lastChangeIn(server, at int) *row {
-	return b.lastRow(func(r *row) bool { return r.change != nil && r.change.group == b.groupOf(server) && r.at < at })
-}
-
-// goesTo reports whether a row shows a request about the shard to the group with the given ID.
-func (b *builder) goesTo(r *row, id int) bool {
-	return r.tries != nil && b.groupNumber(b.groupOf(r.call.request.Peer)) == id
 }
 
 // findRivalMove finds a controller that acts on its own configuration, although another one has taken that number.
@@ -111,7 +91,7 @@ func (b *builder) findEarlyPublication() *finding {
 		old, s := published[i-1], published[i]
 		arrives := b.lastRow(func(r *row) bool {
 			inOwner := r.change != nil && b.groupNumber(r.change.group) == s.owner
-			return r.at > old.row.at && (inOwner || (b.goesTo(r, s.owner) && b.isAnswered(r.call)))
+			return r.at > old.row.at && (inOwner || b.reaches(r, s.owner))
 		})
 		o := s.row.call.operation
 		mustMove := s.config.Num == old.config.Num+1 && old.owner != s.owner && old.owner != 0 && s.owner != 0
@@ -168,7 +148,7 @@ func (b *builder) findStuckRequest() *finding {
 
 	c, server := r.call, r.call.request.Peer
 	if slices.ContainsFunc(b.calls, func(later *call) bool {
-		repeats := later.sent > c.sent && later.request.Name == c.request.Name && slices.Equal(later.request.Data, c.request.Data)
+		repeats := later.sent > c.sent && later.asksLike(c)
 		return repeats && b.groupOf(later.request.Peer) == b.groupOf(server) && later.byLeader && b.isAnswered(later)
 	}) {
 		return nil // the answer changes just before the trace ends
@@ -199,7 +179,7 @@ func (b *builder) findRefusal() *finding {
 		return nil
 	}
 	owner := config.OwnerOf(b.shard)
-	r := b.lastRow(func(r *row) bool { return r.operation == o })
+	r := b.rowOf(o)
 	recent := slices.DeleteFunc(slices.Clone(o.calls), func(c *call) bool {
 		return !b.storesKeys(c.request.Peer) || b.End-c.request.T > patience
 	})
@@ -213,7 +193,7 @@ func (b *builder) findRefusal() *finding {
 		r.call, r.code = nil, b.findClientDecisions(o, o.begin, r.at)
 		return &finding{row: r, reason: i18n.Sprintf("%v, but %v keeps asking %v.", "%v，但%v 一直在请求%v。",
 			given, r.who, b.nameOf(recent[len(recent)-1].request.Peer))}
-	case c != nil && toOwner(c) && b.mayRefuseShard(c):
+	case b.mayRefuseShard(c) && toOwner(c):
 		server := c.request.Peer
 		f := &finding{row: r, reason: i18n.Sprintf("%v, but that group answers the %s with %s.", "%v，但该组对 %s 的回复是 %s。",
 			given, o.method(), b.formatMessage(c.reply))}
@@ -230,9 +210,7 @@ func (b *builder) findRefusal() *finding {
 func (b *builder) quoteBehindRefusal(f *finding, config *shards.Config) {
 	refusal := f.row
 	server := refusal.call.request.Peer
-	lastOfShard := b.lastRow(func(r *row) bool {
-		return r.change != nil && r.change.group == b.groupOf(server) && !r.change.onlyConfig()
-	})
+	lastOfShard := b.lastShardChangeIn(b.groupNumber(b.groupOf(server)), len(b.Marks))
 	takesNumber := func(v *variable, _, after *exectrace.Value) bool {
 		return b.layout.Since2025 && !v.ofKey && after != nil && after.Kind == exectrace.Number && int(after.Number) == config.Num
 	}
@@ -270,20 +248,28 @@ func (s *scope) isBehindSender(c *call) bool {
 
 // findOldState finds a server that refuses the stuck operation because it lacks its group's last change.
 func (b *builder) findOldState() *finding {
-	r := b.lastRow(func(r *row) bool { return r.operation == b.failed })
-	if r == nil || r.call == nil {
+	r := b.rowOf(b.failed)
+	if r == nil || !b.isAnswered(r.call) {
 		return nil
 	}
 	server := r.call.request.Peer
 	last, entry := b.lastChangeIn(server, r.at), b.entryAt(server, r.at)
-	isIdle := entry != nil && b.End-b.Time(entry.end) > patience
-	if last != nil && last.change.turn.ofApplier && !last.change.servers[server] && isIdle && b.isAnswered(r.call) &&
-		b.Time(last.at) < r.call.request.T-patience && b.lifeAt(server, last.at) == b.lifeAt(server, r.at) &&
-		!maps.EqualFunc(b.stateAt(server, r.at), last.change.last().state, equal) {
-		return &finding{row: r, related: []*row{last}, reason: i18n.Sprintf(
-			"%v lacks the change that server %d applied at %s, and has applied no log entry since %s.",
-			"%v 缺少服务器 %d 在 %s 应用的修改，而且从 %s 起没有应用过任何日志条目。",
-			b.serverName(server), last.node, seconds(b.Time(last.at)), seconds(b.Time(entry.end)))}
+	if last == nil || entry == nil {
+		return nil
 	}
-	return nil
+
+	isInLogOfOthers := last.change.turn.ofApplier && !last.change.servers[server]
+	// A server that restarts, or that still applies entries, may just be catching up.
+	hadTime := b.Time(last.at) < r.call.request.T-patience && b.lifeAt(server, last.at) == b.lifeAt(server, r.at)
+	isIdle := b.End-b.Time(entry.end) > patience
+	if !isInLogOfOthers || !hadTime || !isIdle {
+		return nil
+	}
+	if maps.EqualFunc(b.stateAt(server, r.at), last.change.last().state, equal) {
+		return nil // it has got the change with a snapshot
+	}
+	return &finding{row: r, related: []*row{last}, reason: i18n.Sprintf(
+		"%v lacks the change that server %d applied at %s, and has applied no log entry since %s.",
+		"%v 缺少服务器 %d 在 %s 应用的修改，而且从 %s 起没有应用过任何日志条目。",
+		b.serverName(server), last.node, seconds(b.Time(last.at)), seconds(b.Time(entry.end)))}
 }

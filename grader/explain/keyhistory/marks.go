@@ -48,7 +48,7 @@ func (b *builder) findFirstMistake() (*finding, *Mistake) {
 	}
 	if f.kind == LastCopy && !b.Full && b.failed != nil {
 		// If the value never reached the new owner, the removal itself is probably right.
-		holder := b.lastRow(func(r *row) bool { return r.at < f.row.at && r.change != nil && r.change.stored() != "" })
+		holder := b.lastChange(f.row.at, func(c *change) bool { return c.stored() != "" })
 		if move := b.findBrokenMove(holder, f.row); move != nil {
 			return move, nil
 		}
@@ -122,7 +122,7 @@ func (b *builder) findRepeatedAppend() (*finding, *Mistake) {
 
 func (b *builder) describeRepetition(r *row, v *variable, o *operation) (*finding, *Mistake) {
 	first := b.changes[slices.IndexFunc(b.changes, func(r *row) bool { return r.change.last().state.holds(o.value) })]
-	move := b.lastRow(func(m *row) bool { return m.at < r.at && m.moves(o.value) })
+	move := b.lastRowBefore(r.at, func(m *row) bool { return m.moves(o.value) })
 	f := &finding{AppliedTwice, r, i18n.Sprintf("%v appends %s once, but server %d adds it to the value a second time.",
 		"%v 只追加了一次 %s，但服务器 %d 第二次把它加到了值里。", b.nameOf(o.node), quote(o.value), r.node), []*row{first, move}}
 
@@ -325,8 +325,8 @@ func (b *builder) findLateWrites() (findings []finding) {
 			}
 		}
 		if getsOld && !getsNew {
-			stop := b.lastRow(func(m *row) bool { // the change that should have stopped the writes
-				return m.at < r.at && m.change != nil && m.change.group == r.change.group && !slices.Contains(writes, m)
+			stop := b.lastRowBefore(r.at, func(m *row) bool { // the change that should have stopped the writes
+				return m.change != nil && m.change.group == r.change.group && !slices.Contains(writes, m)
 			})
 			handover := b.lastRow(func(m *row) bool { return m.at <= sent && m.moves(old) })
 			findings = append(findings, finding{LateWrite, r, i18n.Sprintf(
@@ -402,8 +402,8 @@ func (b *builder) findLostValue() []finding {
 	if loss == nil || !b.mayHaveCaused(loss) || b.mayKeepUnseen(loss.change) || b.keepsElsewhere(loss.change, value) {
 		return nil
 	}
-	move := b.lastRow(func(r *row) bool { return r.at < loss.at && r.moves(value) })
-	request := b.lastRow(func(r *row) bool { return r.at < loss.at && b.goesTo(r, b.groupNumber(loss.change.group)) })
+	move := b.lastRowBefore(loss.at, func(r *row) bool { return r.moves(value) })
+	request := b.lastRowBefore(loss.at, func(r *row) bool { return b.goesTo(r, b.groupNumber(loss.change.group)) })
 	return []finding{{LastCopy, loss, i18n.Sprintf("%v removes the last copy of %s: no other group has this value.",
 		"%v 删除了 %s 的最后一个副本：其他组都没有这个值。", loss.who, quote(value)), []*row{move, request}}}
 }

@@ -127,8 +127,9 @@ func methodOf(c *call) string { return c.request.Name[strings.LastIndexByte(c.re
 var wrongLeader = regexp.MustCompile(`(?i)(wrong|not)_?leader("|:true)`)
 
 // isAnswered reports whether a request got a reply, other than one that only says that the server is not the leader.
+// c may be nil.
 func (s *scope) isAnswered(c *call) bool {
-	if c.reply == nil || wrongLeader.MatchString(s.formatMessage(c.reply)) {
+	if c == nil || c.reply == nil || wrongLeader.MatchString(s.formatMessage(c.reply)) {
 		return false
 	}
 	return c.byLeader || s.groupSize() == 1 || !s.isEmpty(c.reply)
@@ -248,9 +249,18 @@ func (r *run) describeSilence(tries []*call) i18n.Text {
 
 // retries reports whether c repeats an earlier request whose reply had not arrived.
 func (c *call) retries(earlier *call) bool {
-	a, b := earlier.request, c.request
-	unanswered := earlier.sent < c.sent && (earlier.returned < 0 || earlier.returned > c.sent)
-	return unanswered && a.Node == b.Node && a.Name == b.Name && slices.Equal(a.Data, b.Data)
+	unanswered := earlier.sent < c.sent && !happensBy(earlier.returned, c.sent)
+	return unanswered && earlier.request.Node == c.request.Node && c.asksLike(earlier)
+}
+
+// asksLike reports whether two requests have the same method and arguments.
+func (c *call) asksLike(other *call) bool {
+	return c.request.Name == other.request.Name && slices.Equal(c.request.Data, other.request.Data)
+}
+
+// getsReplyOf reports whether one server has given the same reply to two answered requests.
+func (c *call) getsReplyOf(other *call) bool {
+	return c.request.Peer == other.request.Peer && slices.Equal(c.reply.Data, other.reply.Data)
 }
 
 // A storedConfig is a controller's attempt to put a configuration into its key/value store, in the design since 2025.
@@ -342,7 +352,7 @@ func (s *scope) lastAnswer(o *operation) (last *call) {
 		return 0
 	}
 	for _, c := range o.calls {
-		inTime := c.returned >= 0 && (o.end < 0 || c.returned < o.end)
+		inTime := c.returned >= 0 && o.runsAfter(c.returned)
 		if inTime && s.storesKeys(c.request.Peer) && rank(c) >= 0 && (last == nil || rank(c) >= rank(last)) {
 			last = c
 		}
@@ -378,7 +388,7 @@ func (s *scope) describeTries(o *operation, answer *call) (details []i18n.Text) 
 		case !s.storesKeys(c.request.Peer):
 		case c.returned < 0:
 			unanswered = append(unanswered, c)
-		case answer != nil && c.request.Peer == answer.request.Peer && slices.Equal(c.reply.Data, answer.reply.Data):
+		case answer != nil && c.getsReplyOf(answer):
 			equalReplies++
 		}
 	}
@@ -390,7 +400,8 @@ func (s *scope) describeTries(o *operation, answer *call) (details []i18n.Text) 
 		}
 		details = append(details, text)
 	}
-	if n := len(unanswered); n > 0 && (answer == nil || !s.isAnswered(answer) || (o.isWrite && o.end >= 0)) {
+	mayRepeatWrite := o.isWrite && o.end >= 0 // a request without a reply may have taken effect too
+	if n := len(unanswered); n > 0 && (!s.isAnswered(answer) || mayRepeatWrite) {
 		details = append(details, i18n.Sprintf("requests without a reply: %d, the last one to %v",
 			"没有回复的请求：%d 个，最后一个发往%v", n, s.serverName(unanswered[n-1].request.Peer)))
 	}

@@ -53,6 +53,15 @@ type operation struct {
 
 func (o *operation) method() string { return strings.Split(o.text, "(")[0] }
 
+// writesTo reports whether o tries to write a value under the key.
+func (o *operation) writesTo(key string) bool { return o.isWrite && o.key == key }
+
+// isFinishedGet reports whether o is a Get that has returned. o may be nil.
+func (o *operation) isFinishedGet() bool { return o != nil && o.method() == "Get" && o.end >= 0 }
+
+// runsAfter reports whether o has not returned by a position.
+func (o *operation) runsAfter(at int) bool { return o.end < 0 || o.end > at }
+
 // changesConfig reports whether o is a controller's work, and not a Query or one of the test's own helpers.
 func (o *operation) changesConfig() bool {
 	return slices.Contains([]string{"ChangeConfigTo", "InitController", "Join", "Leave", "Recover"}, o.method())
@@ -139,6 +148,9 @@ func (r *run) isSharded() bool { return r.failure.Groups > 1 }
 func (r *run) storesKeys(node int) bool {
 	return r.groupOf(node) > 0 || (r.groupOf(node) == 0 && !r.isSharded())
 }
+
+// happensBy reports whether an event happens at or before the position `at`. The event -1 never happens.
+func happensBy(event, at int) bool { return 0 <= event && event <= at }
 
 func (r *run) nodeAt(at int) int { return int(r.Marks[at].Server) }
 

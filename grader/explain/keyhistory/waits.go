@@ -179,7 +179,7 @@ func (r *run) repeatedAnswer(o *operation) (last *call, count int) {
 
 	last = answers[len(answers)-1]
 	for _, c := range slices.Backward(answers) {
-		if c.request.Peer != last.request.Peer || !slices.Equal(c.reply.Data, last.reply.Data) {
+		if !c.getsReplyOf(last) {
 			break
 		}
 		count++
@@ -340,7 +340,7 @@ func (s *scope) describeStages(o *operation) i18n.Text {
 	if c.answered >= 0 {
 		stages = append(stages, i18n.Sprintf("replies at %s", "在 %s 回复", at(c.answered)))
 	}
-	if n := len(stages); delivered != nil && 0 <= c.answered && c.answered < delivered.At {
+	if n := len(stages); delivered != nil && happensBy(c.answered, delivered.At) {
 		stages[n-2], stages[n-1] = stages[n-1], stages[n-2] // the handler gave up first
 	}
 
@@ -366,7 +366,7 @@ func (r *run) followStart(start *exectrace.Start) (d *delivery, isUndelivered bo
 		if d.Server != r.nodeAt(start.At) || d.At < start.At {
 			continue
 		}
-		if d.Index == start.Index && isSameCommand(d.Command, start.Command) {
+		if delivers(d, start) {
 			return d, false
 		}
 		isUndelivered = isUndelivered && d.Index < start.Index && !isUnreadable(d)
