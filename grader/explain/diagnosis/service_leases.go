@@ -7,7 +7,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -23,9 +22,9 @@ var leaseCutShort = &rule{
 	name:  "lease-cut-short",
 	title: title{en: "A client takes the lock before the lease is over", zh: "客户端在租约到期之前抢走了锁"},
 	hint: i18n.New(
-		"A client knows that a lease is over only when a whole lease has passed since it first received that very value. "+
-			"Read your own clock after the Get has returned, because a Get can take seconds.",
-		"只有从第一次收到这个值起经过了一整个租期，客户端才能确定租约已经到期。要在 Get 返回之后再读自己的时钟，因为一次 Get 可能耗时数秒。"),
+		"A client may replace a holder's value only after it has seen that very value for a whole lease. Start measuring "+
+			"when the Get has returned, and again whenever the value changes.",
+		"只有在整整一个租期里看到的都是同一个值，客户端才可以替换持有者的这个值。要从 Get 返回之后开始计时，值一变就重新计时。"),
 	checkService: func(r serviceContext) *finding {
 		c := r.findLockConflict()
 		if c == nil || c.replacing == nil || !r.hasLeases() {
@@ -111,8 +110,7 @@ func (r *serviceRun) quoteOnlyLock(c *Cause, lines []Line) {
 		return
 	}
 
-	isAboutLease := c.Rule == leaseCutShort.name
-	if isAboutLease {
+	if c.Rule == leaseCutShort.name {
 		// A read has a path on each side of its wait, so these two steps take three paths.
 		c.spots = nil
 		for _, l := range lines {
@@ -128,31 +126,4 @@ func (r *serviceRun) quoteOnlyLock(c *Cause, lines []Line) {
 			}
 		}
 	}
-	if isAboutLease {
-		c.Paths = withoutRepeats(c.Paths)
-	}
-}
-
-// withoutRepeats leaves each path only the lines that the paths before it lack. Two passes through one loop often differ
-// in a single line, and a report would drop the second pass as a repetition.
-func withoutRepeats(paths []grader.Path) (kept []grader.Path) {
-	type position struct {
-		file string
-		line int
-	}
-	shown := map[position]bool{}
-	for _, p := range paths {
-		hasNews := false
-		for k, l := range p.Lines {
-			if shown[position{l.File, l.Line}] {
-				p.Lines[k].IsDetail = true
-			} else if !l.IsDetail {
-				shown[position{l.File, l.Line}], hasNews = true, true
-			}
-		}
-		if hasNews {
-			kept = append(kept, p)
-		}
-	}
-	return kept
 }

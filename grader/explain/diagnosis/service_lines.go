@@ -6,7 +6,6 @@ package diagnosis
 // lines.go has the basic searches.
 
 import (
-	"cmp"
 	"go/ast"
 	"path"
 	"slices"
@@ -110,19 +109,34 @@ func (r *serviceRun) showReplySource(rpc *try) []Line {
 	return r.showAction(w)
 }
 
-// placeOfAnswer marks the statement with which a handler gave its answer: its last assignment to Err, or else the return
-// of its results. `answered` is the trace position of that answer.
+// placeOfAnswer marks the statement with which a handler gave its answer: its last assignment to a field such as Err, or
+// else the return of its results. `answered` is the trace position of that answer.
 func (r *serviceRun) placeOfAnswer(answered int) placeFinder {
 	return func() *place.Place {
 		last := r.Statement(r.findInGoroutine(answered, anything))
 		if last == nil {
 			return nil
 		}
-		setsErr := r.findInGoroutine(answered, func(s *statement) bool {
-			return s.Function == last.Function && s.Assigns(".Err") != nil
+		write := r.findInGoroutine(answered, func(s *statement) bool {
+			return s.Function == last.Function && statusFieldIn(s) != ""
 		})
-		return cmp.Or(place.Assigns(r.Trace, setsErr, "Err"), r.placeOfResult(answered, last.Function))
+		if write < 0 {
+			return r.placeOfResult(answered, last.Function)
+		}
+		return place.Assigns(r.Trace, write, statusFieldIn(r.Statement(write)))
 	}
+}
+
+// statusFieldIn returns the field that s assigns if it tells how a request went, as Err and OK do, and otherwise "".
+func statusFieldIn(s *statement) string {
+	for _, name := range s.Names {
+		field, isField := strings.CutPrefix(name, ".")
+		isStatus := errorName.MatchString(field) || successName.MatchString(field)
+		if isField && isStatus && s.Assigns(name) != nil {
+			return field
+		}
+	}
+	return ""
 }
 
 // placeOfResult returns the last statement of a function before a trace position, if it returns values.

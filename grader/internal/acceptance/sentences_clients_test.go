@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -315,26 +316,31 @@ var clientSentences = []causeSentence{
 	{"lease-cut-short", "Client #'s Acquire overwrites the value with which client # holds the lock. " +
 		"It first received that value SECONDS s earlier, but a lease lasts # s.",
 		func(c *claim, client, holder int, waited string, lease int) {
-			value := c.requireWriteOfLock(client, "Acquire").field("Expect").Text
+			c.requireWriteOfLock(client, "Acquire")
+			read := findLast(c.messages, func(m *rpcMessage) bool {
+				return m.Peer == c.server && m.arrivedBy(c.time) && len(valueIn(m.fields)) > len(`""`)
+			})
+			c.require(read != nil, "it has read a value")
+			value := valueIn(read.fields)
 			c.requireOperation(holder, "Acquire", "has written that value", func(o *clientCall) bool {
-				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return m.field("Value").Text == value })
+				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return valueIn(m.fields) == value })
 			})
 
 			seconds, _ := strconv.ParseFloat(waited, 64)
 			received := c.time - sim.Time(seconds*float64(sim.Second))
 			hasValueBy := func(t sim.Time) bool {
 				return slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
-					return m.Peer == c.server && m.arrivedBy(t) && m.field("Value").Text == value
+					return m.Peer == c.server && m.arrivedBy(t) && valueIn(m.fields) == value
 				})
 			}
 			c.require(hasValueBy(received+sim.Millisecond), "it has received the value by then")
 			c.require(!hasValueBy(received-sim.Millisecond), "it has not received the value earlier")
-			c.require(seconds < float64(lease), "that is less than a lease")
+			c.require(lease == 2 && seconds < 2, "that is less than the handout's lease")
 		}},
 	{"token-erased", "Client #'s Release stores an empty value under the lock's key. " +
 		"The next write is that of client #'s Acquire.",
 		func(c *claim, client, next int) {
-			c.require(c.requireWriteOfLock(client, "Release").field("Value").Text == `""`, "the value is empty")
+			c.require(valueIn(c.requireWriteOfLock(client, "Release").fields) == `""`, "the value is empty")
 			c.requireOperation(next, "Acquire", "returns later", func(o *clientCall) bool { return o.end != nil && o.end.T > c.time })
 		}},
 	{"version-ignored", "Server # answers OK to two different Puts for version # of the lock's key.",
@@ -357,6 +363,19 @@ func (c *claim) requireNoCommits(seconds int, isChosen func(server int) bool) {
 		}
 	}
 	c.require(len(commits) <= 1, "the commit index stays the same")
+}
+
+// valueIn returns the field Value of a message or of a struct in it, in Go's syntax.
+func valueIn(fields []payload.Field) string {
+	for _, f := range fields {
+		if f.Name == "Value" {
+			return f.Value.Text
+		}
+		if nested := valueIn(f.Value.Fields); nested != "" {
+			return nested
+		}
+	}
+	return ""
 }
 
 // requireWriteOfLock returns the request that a client's Acquire or Release sends at c.time.

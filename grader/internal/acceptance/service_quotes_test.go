@@ -35,7 +35,7 @@ func TestReportsOfServicesQuoteTheRightParty(t *testing.T) {
 		}},
 		{"lock-reads-clock-before-get", "lock", "leases/sweep", []string{
 			`first received that value 0\.\d+ s earlier, but a lease lasts 2 s`, `now := time.Now\(\)`,
-			`seen, since = value, now`, `!kv/client.go:\d+, in `,
+			`!kv/client.go:\d+, in `,
 		}},
 		{"bugs-kv/release-forgets-token", "lock", "lock/one", []string{
 			`Release stores an empty value`, `in Release`, `Release must leave the token`, `!kv/client.go:\d+, in `,
