@@ -213,7 +213,9 @@ func (j *Job) grade(
 		return nil, err
 	}
 	findings := explain.FindingsWithGo(lab, src, goRoot, goRelease)
-	explainOptions := explain.Options{Causes: true, Vet: findings, Variables: true, Batch: new(explain.Batch)}
+	explainOptions := explain.Options{
+		Causes: true, Vet: findings, Variables: true, Batch: new(explain.Batch), Work: grader.Options{Workers: 1},
+	}
 	if j.Player {
 		explainOptions.Batch.Keep = reply.keepTrace
 	}

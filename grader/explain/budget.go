@@ -10,13 +10,12 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
 	"github.com/raftlab/raftlab/internal/check"
 )
 
 // These constants limit the cost of execution traces (see package tracer).
 const (
-	causesCost = 1_000_000 // shared by all runs in one search, with exceptions in costLimit
+	causesCost = 1_000_000 // shared by all runs in one search, with exceptions in plan.limit
 	shardsCost = 8_000_000 // for the first failure of a sharded service, which has many servers and long runs
 	floodCost  = 400_000   // for a run that exceeded a budget, such as RPCs; such runs are repetitive
 )
@@ -29,7 +28,7 @@ const maxSymptoms = 12
 // symptoms A A B B C become A B C A B. It also returns the number of distinct symptoms.
 //
 // The first test stays first. The tests that introduce the other symptoms (the first B and C) are sorted by the length
-// of their runs, shortest first. That leaves as much of the shared cost limit as possible for later tests.
+// of their runs, shortest first, because their traces are the most likely to reach the failure.
 func sortBySymptom(failed []*examination) (sorted []*examination, symptoms int) {
 	var rounds [][]*examination // rounds[n] holds the nth test with each symptom
 	seen := map[string]int{}
@@ -50,22 +49,45 @@ func sortBySymptom(failed []*examination) (sorted []*examination, symptoms int) 
 	return slices.Concat(rounds...), len(seen)
 }
 
-// costLimit returns the maximum cost of the execution trace for one failure. Its parameters are:
+// A plan divides the budget of a search among its failures, which are in the order of sortBySymptom.
 //
-//   - kind: the kind of the failure
-//   - groups: the number of Raft groups in the failed test
-//   - i: the index of the test in the result of sortBySymptom
-//   - symptoms: the number of distinct symptoms among all failures
-//   - spent: the total cost of the earlier traces
-func costLimit(kind check.Kind, groups, i, symptoms, spent int) int {
-	if i == 0 && kind != check.Budget && groups > 1 {
-		return shardsCost
-	}
+// The failures are traced in rounds. A limit depends only on the cost of earlier rounds, so the traces of one round can
+// be recorded at the same time, and the report is still the same for any number of workers.
+type plan struct {
+	failures int
+	symptoms int // the number of failures in the first round, each with another symptom
+	perRound int // the number of failures in each later round
+}
 
-	limit := causesCost - spent
-	symptoms = min(symptoms, maxSymptoms)
-	if 0 < i && i < symptoms { // leave an equal share for each remaining symptom
-		limit = max(limit/(symptoms-i), tracer.SampleCost)
+// planForRaft returns the plan for failures of Raft with the given number of distinct symptoms.
+func planForRaft(failures, symptoms int) plan {
+	return plan{failures: failures, symptoms: min(symptoms, maxSymptoms), perRound: 2}
+}
+
+// planForService returns the plan for failures of a service. One such trace often needs the whole budget.
+func planForService(failures int) plan { return plan{failures: failures, symptoms: 1, perRound: 1} }
+
+// roundEnd returns the index that follows the round beginning with failure i.
+func (p plan) roundEnd(i int) int {
+	if i == 0 {
+		return min(p.symptoms, p.failures)
+	}
+	return min(i+p.perRound, p.failures)
+}
+
+// limit returns the maximum cost of the execution trace for failure i, which has the given kind, and whose test has the
+// given number of Raft groups. `spent` is the cost of the earlier rounds.
+func (p plan) limit(i int, kind check.Kind, groups, spent int) int {
+	var limit int
+	switch {
+	case i == 0 && groups > 1:
+		limit = shardsCost
+	case i == 0:
+		limit = causesCost
+	case i < p.symptoms:
+		limit = causesCost / p.symptoms
+	default:
+		limit = (causesCost - spent) / p.perRound
 	}
 
 	if kind == check.Budget {

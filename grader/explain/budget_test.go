@@ -55,11 +55,14 @@ func TestExhaustedWorkDuringAStallLooksLikeTheStall(t *testing.T) {
 func TestCostLimitReachesEachSymptom(t *testing.T) {
 	for _, first := range []int{1, causesCost} {
 		for symptoms := 1; symptoms < 50; symptoms++ {
+			p := planForRaft(50, symptoms)
 			spent, examined := first, 1
-			for i := 1; i < 50; i++ { // each later trace uses all the work that it is allowed
-				if limit := costLimit(check.Safety, 1, i, symptoms, spent); limit >= tracer.SampleCost {
-					spent = spent + limit
-					examined = examined + 1
+			for from := 0; from < p.failures; from = p.roundEnd(from) {
+				before := spent
+				for i := max(from, 1); i < p.roundEnd(from); i++ { // each later trace uses all the work that it is allowed
+					if limit := p.limit(i, check.Safety, 1, before); limit >= tracer.SampleCost {
+						spent, examined = spent+limit, examined+1
+					}
 				}
 			}
 			if examined < min(symptoms, maxSymptoms) || spent > 2*causesCost {
@@ -81,7 +84,7 @@ func TestCostLimitDependsOnTheFailure(t *testing.T) {
 		{check.Liveness, 3, 1, causesCost},
 		{check.Budget, 3, 0, floodCost},
 	} {
-		if got := costLimit(c.kind, c.groups, c.position, 1, 0); got != c.want {
+		if got := planForService(2).limit(c.position, c.kind, c.groups, 0); got != c.want {
 			t.Errorf("%+v: got %d", c, got)
 		}
 	}

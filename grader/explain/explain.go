@@ -45,14 +45,14 @@ type Options struct {
 	// Batch is set when a whole class is graded. The option Variables then respects the resource limits of batch
 	// grading, and Causes also covers the waived failures, which a course file can make count.
 	Batch *Batch
-	// Work holds the options, such as the number of workers, for the extra runs that PointOfNoReturn requires.
+	// Work holds the options, such as the number of workers, for the extra runs.
 	Work grader.Options
 }
 
 // Failures adds explanations to the failures in res, which is the result of grading the program p.
 func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
 	if o.Causes {
-		s := newSearch(p)
+		s := newSearch(p, o.Work.Workers)
 		err := findCauses(res, isService(p), func(tests *grader.Result) error { return s.findCauses(ctx, tests) })
 		s.close()
 		if err != nil {

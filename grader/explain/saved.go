@@ -48,7 +48,7 @@ func examineAlone(ctx context.Context, p *grader.Program, t *grader.TestResult) 
 	if t.Failure == nil {
 		return
 	}
-	s := newSearch(p)
+	s := newSearch(p, 1)
 	defer s.close()
 	e := s.begin(t)
 	s.examine(ctx, []*examination{e}, nil)

@@ -7,6 +7,8 @@ package explain
 import (
 	"cmp"
 	"context"
+	"golang.org/x/sync/errgroup"
+	"runtime"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
@@ -29,7 +31,7 @@ import (
 // The total work is limited. If there are many failures, FindCauses first examines those that look different, for
 // example because they violate different properties. It returns an error only if ctx is done.
 func FindCauses(ctx context.Context, p *grader.Program, res *grader.Result) error {
-	s := newSearch(p)
+	s := newSearch(p, 0)
 	defer s.close()
 	return s.findCauses(ctx, res)
 }
@@ -44,6 +46,7 @@ func FindCause(ctx context.Context, p *grader.Program, r grader.Run, out *grader
 type search struct {
 	program  *grader.Program
 	messages *timeline.Messages
+	workers  int // the number of traces to record at the same time
 
 	// unexamined holds each failure as it was before the search, so that a second examination starts afresh.
 	unexamined map[*grader.Failure]grader.Failure
@@ -52,8 +55,12 @@ type search struct {
 	roles  *roles.Roles   // nil until inferred, and for a service
 }
 
-func newSearch(p *grader.Program) *search {
-	return &search{program: p, messages: timeline.MessagesOf(p), unexamined: map[*grader.Failure]grader.Failure{}}
+// newSearch returns a search with the given number of workers; 0 means one per core.
+func newSearch(p *grader.Program, workers int) *search {
+	return &search{
+		program: p, messages: timeline.MessagesOf(p), workers: cmp.Or(workers, runtime.GOMAXPROCS(0)),
+		unexamined: map[*grader.Failure]grader.Failure{},
+	}
 }
 
 func (s *search) close() {
@@ -67,7 +74,7 @@ func (s *search) close() {
 func (s *search) useTracer(ctx context.Context, layer tracer.Layer) (err error) {
 	s.roles = nil
 	if s.tracer != nil && s.tracer.Layer == layer {
-		s.tracer.Cost = 0
+		s.tracer.ResetCost()
 		return nil
 	}
 	s.close()
@@ -84,6 +91,7 @@ type examination struct {
 	lab    *grader.Lab
 	test   *script.Test // nil if the lab lacks the test, which then needs no trace
 	run    *grader.RunResult
+	trace  *exectrace.Trace // nil if the run was not traced
 	found  diagnosis.Findings
 	target *grader.Failure // the failure in the result
 }
@@ -226,45 +234,56 @@ func (e *examination) describeWrongStep() diagnosis.Note {
 
 // examineFailures records the execution traces of the failures, as far as the budget allows, and then analyzes them.
 func (s *search) examineFailures(ctx context.Context, failed []*examination) {
-	symptoms := 0
+	p := planForService(len(failed))
 	if !s.inService() {
+		var symptoms int
 		failed, symptoms = sortBySymptom(failed)
+		p = planForRaft(len(failed), symptoms)
 	}
 
-	var traced []*examination
-	var traces []*exectrace.Trace
-	for i, e := range failed {
-		limit := costLimit(s.costKind(e.Failure), e.test.Groups(), i, symptoms, s.tracer.Cost)
-		if limit < tracer.SampleCost || e.run.Hash == "" {
-			continue
+	for from := 0; from < len(failed); from = p.roundEnd(from) {
+		var round errgroup.Group
+		round.SetLimit(s.workers)
+		spent := s.tracer.Cost()
+		for i := from; i < p.roundEnd(from); i++ {
+			e := failed[i]
+			limit := p.limit(i, s.costKind(e.Failure), e.test.Groups(), spent)
+			round.Go(func() error {
+				e.found.Guard(func() { s.traceFailure(ctx, e, limit) })
+				return nil
+			})
 		}
-		e.found.Guard(func() {
-			if trace := s.traceFailure(ctx, e, limit); trace != nil {
-				traced, traces = append(traced, e), append(traces, trace)
-			}
-		})
+		round.Wait()
 	}
 
-	for i, e := range traced {
+	traced := slices.DeleteFunc(slices.Clone(failed), func(e *examination) bool { return e.trace == nil })
+	var traces []*exectrace.Trace
+	for _, e := range traced {
+		traces = append(traces, e.trace)
+	}
+	for _, e := range traced {
 		if !needsOnlyPath(e.Failure) {
 			e.found.Guard(func() { s.inferRoles(ctx, e.test, e.run.Seed, traces) })
 		}
-		e.found.Guard(func() { s.analyze(e, traces[i]) })
+		e.found.Guard(func() { s.analyze(e, e.trace) })
 	}
 }
 
-// traceFailure returns the execution trace of a failing run, or nil.
-func (s *search) traceFailure(ctx context.Context, e *examination, limit int) *exectrace.Trace {
+// traceFailure sets e.trace, unless the limit is too low for a useful trace.
+func (s *search) traceFailure(ctx context.Context, e *examination, limit int) {
+	if limit < tracer.SampleCost || e.run.Hash == "" {
+		return
+	}
+
 	f, until := e.Failure, s.traceEnd(e)
-	trace := s.tracer.Repeat(ctx, e.test, e.run, tracer.Extent{
+	e.trace = s.tracer.Repeat(ctx, e.test, e.run, tracer.Extent{
 		Until: until, Limit: limit, Stacks: diagnosis.ExplainedKind(f) == check.Liveness, Stop: until < f.Time,
 	})
-	if trace == nil {
+	if e.trace == nil {
 		e.found.Unread = []i18n.Text{i18n.New(
 			"The run behaves differently when it is traced line by line, so no source line is shown.",
 			"逐行跟踪时这次运行的过程会改变，因此没有指出代码行。")}
 	}
-	return trace
 }
 
 // inferRoles sets s.roles before the first analysis of Raft's code.

@@ -101,7 +101,7 @@ func wastesMessages(run grader.RunResult) bool {
 
 // examineAdvice traces a passing run, and stores the source lines behind its advice in the run's result.
 func (s *search) examineAdvice(ctx context.Context, a advisedRun) {
-	limit := min(causesCost-s.tracer.Cost, floodCost)
+	limit := min(causesCost-s.tracer.Cost(), floodCost)
 	if limit < tracer.SampleCost {
 		return
 	}

@@ -24,7 +24,7 @@ func FindLatentCauses(ctx context.Context, p *grader.Program, res *grader.Result
 	if len(tests) == 0 || len(p.Sources()) == 0 {
 		return nil
 	}
-	s := newSearch(p)
+	s := newSearch(p, 1)
 	defer s.close()
 	if s.useTracer(ctx, tracer.Raft) != nil {
 		return ctx.Err() // FindCauses has already noted that the program can't be traced
@@ -36,11 +36,11 @@ func FindLatentCauses(ctx context.Context, p *grader.Program, res *grader.Result
 			break
 		}
 		// Any of these failures may be the only one in a report, so each gets the budget of a first failure.
-		s.tracer.Cost = 0
+		s.tracer.ResetCost()
 		e := s.begin(t)
 		s.examineFailures(ctx, []*examination{e})
 		e.finish()
-		spent += s.tracer.Cost
+		spent += s.tracer.Cost()
 	}
 	return ctx.Err()
 }

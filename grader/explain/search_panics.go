@@ -37,7 +37,7 @@ func stopsInRaft(p *grader.Program, f *grader.Failure) bool {
 func (s *search) traceServicePanics(ctx context.Context, panics []*examination) {
 	for _, e := range panics {
 		f := e.Failure
-		extent := tracer.Extent{Until: f.Time, Limit: causesCost - s.tracer.Cost, Only: []int{f.Server}}
+		extent := tracer.Extent{Until: f.Time, Limit: causesCost - s.tracer.Cost(), Only: []int{f.Server}}
 		if extent.Limit < tracer.SampleCost || (s.inService() && stopsInRaft(s.program, f)) {
 			continue
 		}

@@ -143,7 +143,7 @@ func (s *search) findFlood(e *examination, trace *exectrace.Trace) {
 // states, and has only the flooding node if that is known, so that it usually reaches the flood.
 func (s *search) traceServiceFlood(ctx context.Context, e *examination) {
 	f := e.Failure
-	extent := tracer.Extent{Until: f.Time, Limit: causesCost - s.tracer.Cost}
+	extent := tracer.Extent{Until: f.Time, Limit: causesCost - s.tracer.Cost()}
 	if extent.Limit < tracer.SampleCost {
 		return
 	}

@@ -8,6 +8,7 @@ package tracer
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
@@ -33,14 +34,20 @@ const (
 	Service              // a service and its clients, without package raft
 )
 
-// A Tracer repeats runs of a program and records their execution traces.
+// A Tracer repeats runs of a program and records their execution traces. It is safe for concurrent use.
 type Tracer struct {
 	Layer Layer
-	Cost  int // the work spent on all runs so far
 
 	program, probed *grader.Program
 	code            *exectrace.Code
+	cost            atomic.Int64
 }
+
+// Cost returns the work spent on all runs since the last call of ResetCost.
+func (t *Tracer) Cost() int { return int(t.cost.Load()) }
+
+// ResetCost starts a new budget.
+func (t *Tracer) ResetCost() { t.cost.Store(0) }
 
 // New returns a Tracer for a compiled submission. Adding the probes can fail, for example with an unknown Go release.
 // Close the Tracer before the program.
@@ -120,7 +127,7 @@ func (t *Tracer) record(
 		},
 		Done: func() bool { return rec.Full() || (e.Stop && rec.Ended()) },
 	})
-	t.Cost += rec.Cost()
+	t.cost.Add(int64(rec.Cost()))
 	return rec.Trace(), records
 }
 
@@ -137,7 +144,7 @@ func (t *Tracer) Repeat(ctx context.Context, test *script.Test, run *grader.RunR
 	fuel := t.program.Rerun(ctx, grader.Rerun{
 		Test: test, Run: run, Watch: want.Watch, Done: func() bool { return want.Records() >= records.Records() },
 	})
-	t.Cost += int(fuel / fuelPerCost)
+	t.cost.Add(fuel / fuelPerCost)
 	if want.Hash() != records.Hash() {
 		return nil
 	}

@@ -95,6 +95,8 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return c.endWithoutVerdict(run, err)
 	}
 	defer program.Close()
+	stopRaces := g.startRaces(ctx, program, res)
+	defer stopRaces()
 
 	details := c.detailsFor(f.show)
 	if c.JSON || len(outs) > 0 || f.save != "" || f.html != "" {

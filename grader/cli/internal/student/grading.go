@@ -33,6 +33,9 @@ type grading struct {
 	// showCause is an optional callback. It receives one explained failure while the other tests are still running.
 	showCause func(*grader.TestResult)
 
+	// races is the search for data races, if it has been started ahead of the warnings.
+	races *raceSearch
+
 	// The remaining fields are derived from the positional arguments and the course file.
 	lab        *grader.Lab
 	choice     *labChoice       // how the lab was chosen; nil for a saved failure or the reference Raft

@@ -4,7 +4,11 @@ package student
 // so the student gets to see a failure first.
 
 import (
+	"cmp"
 	"context"
+	"runtime"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -20,13 +24,58 @@ func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grad
 	if g.reference {
 		return nil
 	}
-	if err := grader.FindRaces(ctx, p, res, g.options(run)); err != nil {
+	if err := g.findRaces(ctx, p, res, run); err != nil {
 		return err
 	}
 	if shown, _ := g.visibleResult(res); shown.Status == grader.Passed {
 		explain.AddFindings(g.lab, res, explain.FindingsIn(ctx, p.Lab(), g.source, build.Options{}))
 	}
 	return ctx.Err()
+}
+
+// A raceSearch looks for data races in the background, while the failures are explained.
+type raceSearch struct {
+	res  *grader.Result // a copy of the result, because the explanation reads the original
+	done sync.WaitGroup
+	err  error
+}
+
+// startRaces starts the search whose result findWarnings needs, if there is a worker to spare. Call the returned function
+// before closing the program.
+func (g *grading) startRaces(ctx context.Context, p *grader.Program, res *grader.Result) (stop func()) {
+	if g.reference || cmp.Or(g.workers, runtime.GOMAXPROCS(0)) == 1 {
+		return func() {}
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	s := &raceSearch{res: res.Only(func(*grader.TestResult) bool { return true })}
+	s.done.Go(func() {
+		s.err = grader.FindRaces(ctx, p, s.res, grader.Options{Workers: g.workers, PassedDir: session.ModuleDir()})
+	})
+	g.races = s
+	return func() {
+		cancel()
+		s.done.Wait()
+	}
+}
+
+// findRaces adds the data races to res. It waits for the search in the background, if there is one.
+func (g *grading) findRaces(ctx context.Context, p *grader.Program, res *grader.Result, run *report.LiveProgress) error {
+	s := g.races
+	if s == nil {
+		return grader.FindRaces(ctx, p, res, g.options(run))
+	}
+
+	run.Progress(grader.Progress{Stage: grader.StageRaces})
+	s.done.Wait()
+	res.RacesUnchecked = s.res.RacesUnchecked
+	for _, searched := range s.res.Parts {
+		part := res.Parts[slices.IndexFunc(res.Parts, func(p grader.PartResult) bool { return p.Name == searched.Name })]
+		for i, t := range searched.Tests {
+			part.Tests[i].Races = t.Races
+		}
+	}
+	return s.err
 }
 
 // defersWarnings reports whether to show a failure before searching for data races. If a test failed, the student
