@@ -112,16 +112,16 @@ type Facts struct {
 
 	// Activity shows where the goroutines of the stuck servers and clients wait, and which code paths they take. It is
 	// present only for a liveness violation, a deadlock or a flood of RPCs, and only if the instructor doesn't hide
-	// source lines. [Grade] finds where the servers wait, and [FindCauses] adds the rest. A deadlock gets no code paths.
+	// source lines. Only explain.FindCauses adds the paths. A deadlock gets none.
 	Activity []Activity `json:"activity,omitempty"`
 
 	// KeyHistory shows what happened to the failing key of a service, and to the key's shard: the changes of their
-	// variables, and the requests that moved the shard. Reports show it instead of Steps and Events. [FindCauses] sets
+	// variables, and the requests that moved the shard. Reports show it instead of Steps and Events. explain.FindCauses sets
 	// it. It is absent if the failure is not about a key or a shard, or if the instructor hides source lines.
 	KeyHistory *KeyHistory `json:"keyHistory,omitempty"`
 
 	// State lists the student's variables on each server at the time of the failure. The grade command sets it only
-	// for the failure that the student should fix first. It calls [FindState], which skips violations of the property
+	// for the failure that the student should fix first. It calls recording.FindState, which skips violations of the property
 	// Work (too much computation).
 	//
 	// The command "grade batch" may set State in two failures: the one to fix first among MIT's tests, and the one to
@@ -149,7 +149,7 @@ type Facts struct {
 // An Explanation relates the facts of a failed run to Raft's rules and to the student's code.
 type Explanation struct {
 	// Cause describes the mistake that led to the failure, with the student's source lines. It is absent if the cause
-	// is unknown. Most causes, and most of their lines, are known only after [FindCauses].
+	// is unknown. Most causes, and most of their lines, are known only after explain.FindCauses.
 	Cause *Cause `json:"cause,omitempty"`
 
 	// Steps explains the failure by the chain of events that led to it, oldest first, each as a sentence. It is absent
@@ -183,7 +183,7 @@ type Explanation struct {
 	// edit, and the first hint describes the missing code. Otherwise Unfinished is absent.
 	Unfinished bool `json:"unfinished,omitempty"`
 
-	// Unread describes what hindered the search for the cause, such as a variable that [FindCauses] could not
+	// Unread describes what hindered the search for the cause, such as a variable that explain.FindCauses could not
 	// identify, and therefore didn't check. It is absent if there was no such problem.
 	Unread []i18n.Text `json:"unread,omitempty"`
 }

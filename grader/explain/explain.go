@@ -1,9 +1,20 @@
-// Package explain adds explanations to the failures in a grading result. It gets them by repeating runs, and from the
-// static checks of package vet. Explanations never change a verdict or the points.
+// Package explain adds facts and explanations to the failures in a grading result. It never changes a verdict or the
+// points.
 //
-// The grade command, batch grading and the website all call the function [Failures], with different [Options]. The
-// function first searches for the cause of each failure: the first step that Raft forbids (a "wrong step"), and its
-// source lines. It then picks the failure that the student should fix first, and adds more evidence to that one only.
+// Data flows one way:
+//
+//	verdict      package grader writes a failure's violation
+//	evidence     timeline keeps the run's events; tracer and recording repeat the run for its statements and variables
+//	explanation  each analysis returns a finding, and diagnosis.Choose picks among them
+//	view         opening, ranking, advice and package report only read
+//
+// [Watch] explains each failure as far as its events and the source code allow. The grade command, batch grading and the
+// website then call [Failures], with different [Options]. That function first searches for the cause of each failure:
+// the first step that Raft forbids (a "wrong step"), and its source lines. It then picks the failure that the student
+// should fix first, and adds more evidence to that one only.
+//
+// The search instruments the compiled module, so it needs no second build. It is limited by work instead of time, so that
+// a report is the same on every machine. If an analysis panics, the failure only gets a note.
 //
 // [AddFindings] adds vet's warnings, which a report shows if all tests pass.
 package explain

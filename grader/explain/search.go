@@ -334,6 +334,7 @@ func (s *search) analyzeRaft(e *examination, trace *exectrace.Trace) {
 		e.found.Unread = s.roles.DescribeUnrecognized()
 		c = diagnosis.Find(trace, s.roles, schema, symptomOf(f))
 	}
+	diagnosis.AddEncoding(c, trace, s.roles)
 	e.found.Traced = cmp.Or(c, e.found.Traced)
 }
 
