@@ -88,8 +88,10 @@ func (b *builder) chooseCode(f *finding) {
 	}
 
 	r.code = b.findCode(r)
-	if at := r.place.At(); at >= 0 && !slices.Contains(r.code, at) {
-		r.code = append(slices.Clip(r.code), at)
+	// The trace can list one execution of a statement at several positions.
+	isPlace := func(at int) bool { return b.Statement(at) == b.Statement(r.place.At()) }
+	if r.place != nil && !slices.ContainsFunc(r.code, isPlace) {
+		r.code = append(slices.Clip(r.code), r.place.At())
 	}
 }
 
