@@ -103,9 +103,9 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		{"bugs-kv/table-not-in-snapshot", "kv", "snapshots/done_before", 1, "applied-twice", []string{
 			`from a snapshot`,
 			`a second time`,
-			`len\(clients\)=0`,
-			`in restore`,
 			`in snapshot`,
+			`in restore`,
+			`len\(clients\)=0`,
 		}},
 		{"bugs-kv/table-not-restored", "kv", "snapshots/done_before", 1, "wrong-restore", []string{
 			`when it was made: clients\[`, `in restore .*?kv.data, kv.applied = data, applied`,

@@ -55,7 +55,7 @@ func TestAFalseAnswerQuotesOnlyItsOwnRequest(t *testing.T) {
 				"case <-time.After(300 * time.Millisecond):\n}",
 			`reply\.Err != ErrWrongLeader`, "!reply.WrongLeader"),
 	}
-	checkText(t, briefReport(d.check(t), "en"), `▶ +\d+ │ case <-time\.After`, `!r\.Err == ErrWrongLeader`)
+	checkText(t, briefReport(d.check(t), "en"), `│ case <-time\.After.* ends the wait`, `!▶`, `!r\.Err == ErrWrongLeader`)
 }
 
 // The handler times out, and that case only cleans up.
