@@ -77,7 +77,7 @@ func (b *builder) finish(f *finding) Finding {
 func (b *builder) chooseCode(f *finding) {
 	r := f.row
 	if r.change != nil {
-		r.call = b.findRequestFor(r) // the quote shows the request's fields beside the conditions
+		r.call = b.findRequestFor(r) // the quote shows the request's fields next to the conditions
 	}
 
 	// A Get has usually only noticed the damage, so without a finding about its code, other code may matter more.

@@ -1,6 +1,6 @@
 package keyhistory
 
-// This file explains an operation that is stuck or slow. It shows whoever must act next: the client, the code that keeps
+// This file explains an operation that is stuck or slow. It shows who must act next: the client, the code that keeps
 // building the same reply, or a server that holds the request. The code in which a server waits is usually correct, so
 // the history then only tells how far the operation got, and when.
 
@@ -34,7 +34,7 @@ func (r *run) requestsOf(o *operation) []*call {
 	return slices.DeleteFunc(slices.Clone(o.calls), func(c *call) bool { return !r.storesKeys(c.request.Peer) })
 }
 
-// findNextActor explains the stuck operation by whoever must act next. It returns nil if that is a server which holds
+// findNextActor explains the stuck operation by the node that must act next. It returns nil if a server holds
 // the request. The history then shows the server's times (see describeStages).
 func (b *builder) findNextActor() *finding {
 	if b.failedRow() == nil {
@@ -45,7 +45,7 @@ func (b *builder) findNextActor() *finding {
 	}
 
 	for _, find := range []func() *finding{
-		// A server is right to refuse as long as it lacks a change or the shard, so whoever must bring that comes first.
+		// A server is right to refuse as long as it lacks a change or the shard, so the reason for that comes first.
 		b.findOldState, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal,
 		// The client must act if it asks nobody who could answer.
 		b.findSkippedLeader, b.findLoopOnStore,
@@ -206,7 +206,7 @@ func (s *scope) mayRefuseShard(c *call) bool {
 }
 
 // findRepeatedAnswer quotes the code that builds a leader's repeated reply. If that reply is a result, it quotes the
-// clerk, which should have returned it. It returns nil if the handler only waited in vain for Raft.
+// clerk, which should have returned it. It returns nil if Raft never delivered the command.
 func (b *builder) findRepeatedAnswer() *finding {
 	o, r := b.failed, b.failedRow()
 	last, count := b.repeatedAnswer(o)

@@ -1,6 +1,6 @@
 package acceptance
 
-// This file tests which code the report of a service quotes: whoever must act next for a stuck operation, the reply that
+// This file tests which code the report of a service quotes: who must act next for a stuck operation, the reply that
 // a check has judged, and only the lock in the lab of the lock.
 
 import (
