@@ -49,13 +49,15 @@ func TestAPageGetsTheCutCodeOfAHistory(t *testing.T) {
 		lines = append(lines, fmt.Sprintf(`{"function": "f", "line": %d, "rank": %[1]d, "text": "step()"}`, n))
 	}
 	row := `{"lines": [` + strings.Join(lines, ",") + `]}`
-	page := ForPage(parse(t, `"keyHistory": {"rows": [`+row+`, {}, `+row+`]}`))
+	noSubject := strings.Replace(row, `"rank": 1,`, `"rank": 2,`, 1)
+	page := ForPage(parse(t, `"keyHistory": {"rows": [`+row+`, `+noSubject+`, {}, `+noSubject+`]}`))
 
 	var got [][]string
 	for _, q := range page.HistoryCode {
 		got = append(got, describe(q.Lines))
 	}
-	want := [][]string{{"f:1 5-10", "f:2", "f:3", "f:4"}, nil, {"f:1 9-10", "f:2", "f:3", "f:4", "f:5", "f:6", "f:7", "f:8"}}
+	eight := []string{"f:1 9-10", "f:2", "f:3", "f:4", "f:5", "f:6", "f:7", "f:8"}
+	want := [][]string{eight, {"f:1 5-10", "f:2", "f:3", "f:4"}, nil, eight}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
