@@ -116,9 +116,6 @@ func FailureProblem(tests ...*grader.TestResult) Problem {
 		parts := strings.Join(slices.Compact(unwrittenParts), ", ")
 		p.Kind = Unwritten
 		p.Note = i18n.Sprintf("Tests of %s need code that is missing", "%s 的测试需要的代码还没有写", parts)
-		if lines := opening.CauseLines(f.Cause); lines != nil {
-			p.Line, p.Where = nil, opening.InFunction(lines[0].File, lines[0].Function)
-		}
 	case opening.Title(f) != f.Message:
 		p.Note = opening.Title(f)
 	case HasSentence(f) && HasLines(f):
