@@ -136,6 +136,9 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 	if line := findPolling(t, p, passed); line != "" && !regexp.MustCompile(`\(([1-4] \* )?time.Millisecond\)`).MatchString(line) {
 		t.Errorf("the remark on polling blames a line without a short sleep: %s", line)
 	}
+	if c := causeOfRule(passed, explain.LeakRule); c != nil {
+		t.Errorf("a correct program is told: %s", c.What)
+	}
 
 	// FindCauses stops after a limited amount of work. Shuffling makes it examine different tests for each program.
 	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed),
