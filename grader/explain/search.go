@@ -127,6 +127,9 @@ func (s *search) findCauses(ctx context.Context, res *grader.Result) error {
 
 	s.examine(ctx, failed, advisedRuns(s.program, passed))
 	new(diagnosis.Findings).Guard(func() { findPolling(ctx, s.program, passed) })
+	if len(failed) == 0 { // a failure is more urgent, and its report should come soon
+		new(diagnosis.Findings).Guard(func() { findLeak(ctx, s.program, passed) })
+	}
 	for _, e := range failed {
 		e.found.TestHints = e.testHints()
 		e.finish()
