@@ -21,6 +21,7 @@ type operand struct {
 	fields     []string
 	ofReceiver bool
 	ofResult   bool // the fields belong to the result of a call, which can come from anywhere
+	isElement  bool // the statement reads one element of the last field, as in kv.last[op.Client]
 }
 
 func (r *run) operandsOf(s *statement) (list []operand) {
@@ -48,9 +49,10 @@ func (r *run) resolve(n ast.Node, s *statement) (o operand) {
 	switch e := n.(type) {
 	case *ast.SelectorExpr:
 		o = r.resolve(e.X, s)
-		o.fields = append(o.fields, e.Sel.Name)
+		o.fields, o.isElement = append(o.fields, e.Sel.Name), false
 	case *ast.IndexExpr:
-		return r.resolve(e.X, s)
+		o = r.resolve(e.X, s)
+		o.isElement = true
 	case *ast.UnaryExpr:
 		return r.resolve(e.X, s)
 	case *ast.CallExpr:
@@ -77,9 +79,9 @@ func (r *run) findDefinition(use *ast.Ident, s *statement) (ast.Expr, *statement
 }
 
 // valuesFor returns the parts of a server's state that a statement names, by their paths. Of a map or list, it takes the
-// entries for the key, the shard and the numbers in the request c, which may be nil. A missing shard has the value nil.
-func (s *scope) valuesFor(st *statement, whole *exectrace.Value, c *call) map[string]*exectrace.Value {
-	request := s.scalarsIn(c)
+// entries for the key, the shard and the numbers in the input. A missing shard has the value nil.
+func (s *scope) valuesFor(st *statement, whole *exectrace.Value, in input) map[string]*exectrace.Value {
+	request, c := maps.Clone(in.scalars), in.call
 	shard := exectrace.Step{Kind: exectrace.Index, Name: strconv.Itoa(s.shard)}
 	if c != nil && s.isMove(c) && !slices.Contains(s.shardsIn(c), s.shard) && s.shardsIn(c) != nil {
 		shard.Name = strconv.Itoa(s.shardsIn(c)[0])
@@ -93,14 +95,17 @@ func (s *scope) valuesFor(st *statement, whole *exectrace.Value, c *call) map[st
 	var visit func(p exectrace.Path, v *exectrace.Value, inConfig bool)
 	visit = func(p exectrace.Path, v *exectrace.Value, inConfig bool) {
 		fields := fieldsOf(p)
-		named := slices.ContainsFunc(operands, func(o operand) bool {
+		names := func(o operand) bool {
 			if slices.ContainsFunc(whole.Parts, func(part exectrace.Part) bool { return part.Step.Name == o.fields[0] }) {
 				return slices.Equal(o.fields, fields)
 			}
 			// The receiver is a part of the state. Its own field Shards is not the one in a configuration.
 			isOwn := len(o.fields) == 1
 			return slices.Equal(o.fields, fields[max(0, len(fields)-len(o.fields)):]) && !(isOwn && inConfig)
-		})
+		}
+		named := slices.ContainsFunc(operands, names)
+		// The length of a map says nothing about the one entry that a statement looks up.
+		usesWhole := slices.ContainsFunc(operands, func(o operand) bool { return names(o) && !o.isElement })
 		byShard := s.shardIndexes[patternOf(p)+"[]"] || (inConfig && v.Kind == exectrace.List)
 		entries, known := 0, len(values)
 		for _, part := range v.Parts {
@@ -124,7 +129,7 @@ func (s *scope) valuesFor(st *statement, whole *exectrace.Value, c *call) map[st
 		case v.Kind == exectrace.Struct || entries > 0:
 		case byShard:
 			values[append(p, shard).String()] = nil
-		default:
+		case usesWhole:
 			values["len("+p.String()+")"] = &exectrace.Value{Number: int64(len(v.Parts))}
 		}
 	}
@@ -134,15 +139,35 @@ func (s *scope) valuesFor(st *statement, whole *exectrace.Value, c *call) map[st
 	return values
 }
 
-// scalarsIn returns the numbers, bools and strings in a request, by the names of their fields. c may be nil.
-func (r *run) scalarsIn(c *call) map[string]string {
+// An input is the request that a statement handles, or the command that it applies. It is zero if there is neither.
+type input struct {
+	owner   i18n.Text         // introduces a field, as in "request's Seq=1"
+	scalars map[string]string // the numbers, bools and strings, by the names of their fields
+	call    *call             // nil for a command
+}
+
+// inputAt returns the input of the statement at a position. c is the request that a row is about, or nil.
+func (s *scope) inputAt(at int, c *call) input {
 	scalars := map[string]string{}
-	if c != nil {
-		for _, f := range r.fieldsIn(c.request) {
+	if c != nil && c.request.Peer == s.nodeAt(at) && c.arrived <= at && at <= c.answered {
+		for _, f := range s.fieldsIn(c.request) {
 			scalars[f.Name] = f.Value.Text
 		}
+		return input{owner: i18n.New("request's", "请求的"), scalars: scalars, call: c}
 	}
-	return scalars
+
+	// A follower applies a command without handling its request.
+	start := s.findProposal(at)
+	if start == nil {
+		return input{}
+	}
+	for _, part := range start.Command.Parts {
+		// A string is left out, because it could be long or binary.
+		if part.Value.IsScalar() && part.Value.Kind != exectrace.Text {
+			scalars[part.Step.Name] = part.Value.String()
+		}
+	}
+	return input{owner: i18n.New("command's", "命令的"), scalars: scalars}
 }
 
 // wholeStateAt returns the last known state of a node at a position, or nil.
@@ -169,27 +194,25 @@ func (s *scope) describeOperands(at int, c *call) (parts []i18n.Text) {
 			return nil // this iteration may have been about another shard
 		}
 	}
-	if c != nil && (c.request.Peer != s.nodeAt(at) || at < c.arrived || at > c.answered) {
-		c = nil
-	}
 
+	in := s.inputAt(at, c)
 	for _, o := range s.operandsOf(st) {
 		field := o.fields[len(o.fields)-1]
-		value := s.constants.NameOf(field, s.scalarsIn(c)[field])
-		part := i18n.Sprintf("request's %s=%s", "请求的 %s=%s", field, value)
+		value := s.constants.NameOf(field, in.scalars[field])
+		part := i18n.Sprintf("%v %s=%s", "%v %s=%s", in.owner, field, value)
 		if !o.ofReceiver && value != "" && field != "Key" && len(value) <= maxNumber && !slices.Contains(parts, part) {
 			parts = append(parts, part)
 		}
 	}
-	return append(parts, s.formatValues(s.valuesReadAt(at, c))...)
+	return append(parts, s.formatValues(s.valuesReadAt(at, in))...)
 }
 
 // valuesReadAt is like valuesFor, for the statement at a position. The state is known only before and after its basic
 // block. A value that changes in between is left out, because the statement may have read either one.
-func (s *scope) valuesReadAt(at int, c *call) map[string]*exectrace.Value {
+func (s *scope) valuesReadAt(at int, in input) map[string]*exectrace.Value {
 	st, node := s.Statement(at), s.nodeAt(at)
-	before := s.valuesFor(st, s.wholeStateAt(node, at), c)
-	values := s.valuesFor(st, s.wholeStateAt(node, s.BlockEnd(at)), c)
+	before := s.valuesFor(st, s.wholeStateAt(node, at), in)
+	values := s.valuesFor(st, s.wholeStateAt(node, s.BlockEnd(at)), in)
 	maps.DeleteFunc(values, func(path string, after *exectrace.Value) bool {
 		old, existed := before[path]
 		return !existed || !equal(old, after)
