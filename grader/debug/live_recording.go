@@ -148,7 +148,7 @@ func (r histories) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 	if c := f.Cause; c != nil && f.Kind != check.Fault {
 		for _, l := range c.Lines {
 			role := cmp.Or(l.Role, i18n.Verbatim(l.Text))
-			what := i18n.Sprintf("%v, on server %d: %v", "%v，服务器 %d：%v", c.Title, l.Server, role)
+			what := i18n.Sprintf("%v, on %v: %v", "%v，%v：%v", c.Title, check.NodeName(l.Server, f.Servers), role)
 			if l.Breakpoint > 0 {
 				e := grader.TimelineEvent{Time: l.Time, Server: l.Server, Peer: -1, What: what}
 				add(r.stepAt(l.Server, l.Time), fmt.Sprintf("%s:%d", l.File, l.Breakpoint), e)
@@ -174,13 +174,13 @@ func (r histories) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 		}
 	}
 
-	// For each server, stop at the first busy loop after each start.
+	// For each node, stop at the first busy loop after each start.
 	for _, at := range r.incarnations() {
 		h := r[at]
 		for i := range h.steps {
 			if s := &h.steps[i]; s.busy {
 				add(s, "", grader.TimelineEvent{Time: s.begin, Server: at.node, Peer: -1, What: i18n.Sprintf(
-					"server %d runs a loop that never waits", "服务器 %d 在运行一个从不等待的循环", at.node)})
+					"%v runs a loop that never waits", "%v 在运行一个从不等待的循环", check.NodeName(at.node, f.Servers))})
 				break // later busy steps are usually the same loop
 			}
 		}

@@ -1,6 +1,7 @@
 package debug
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
@@ -19,6 +20,22 @@ func TestSimultaneousStopsAreSortedByServer(t *testing.T) {
 	for i, stop := range stops {
 		if stop.Event.Server != i {
 			t.Errorf("stop %d is on server %d", i, stop.Event.Server)
+		}
+	}
+}
+
+func TestAStopCallsAClientByItsName(t *testing.T) {
+	r := histories{{node: 3}: {steps: []step{{place: "kv/client.go:7", caller: -1, busy: true}}}}
+	f := &grader.Failure{Violation: grader.Violation{Server: -1, Servers: 3}}
+	f.Cause = &grader.Cause{Lines: []grader.CauseLine{{File: "lock/lock.go", Breakpoint: 9, Server: 3}}}
+
+	stops, _ := r.setBreakpoints(f)
+	if len(stops) != 2 {
+		t.Fatalf("got %d stops, want one for the cause and one for the loop", len(stops))
+	}
+	for _, stop := range stops {
+		if what := stop.Event.What.En; !strings.Contains(what, "client 0") {
+			t.Errorf("got %q, want client 0", what)
 		}
 	}
 }

@@ -276,15 +276,16 @@ func (e *editorSession) printStops(stops []debug.Stop) {
 		return
 	}
 
-	c.say("The servers stop automatically at these events:\n", "服务器会在这些事件处自动停下：\n")
+	c.say("The run stops automatically at these events, even if you set breakpoints. Continue to pass each stop:\n",
+		"即使你设置了断点，运行也会在这些事件处自动停下。每次停下后，继续运行即可：\n")
 	for _, stop := range stops {
 		const row = "  %.6f s  %v  %s\n"
 		c.say(row, row, float64(stop.Event.Time)/1e9, stop.Event.What, filepath.Join(e.dir, filepath.FromSlash(stop.Place)))
 	}
 	c.say("\nSet your own breakpoints, too. While a server is stopped, the others and the clock wait. "+
-		"Goroutines are labeled with their server: S2 at first, and S2#2 after its restart.\n\n",
+		"Goroutines are labeled with their node: C0 for a client, S2 for a server, and S2#2 after its restart.\n\n",
 		"\n你也可以自己设置断点。一台服务器停下时，其他服务器和时钟都会等待。"+
-			"goroutine 的标签是它所属的服务器：起初是 S2，重启后是 S2#2。\n\n")
+			"goroutine 的标签是它所属的节点：客户端如 C0，服务器如 S2，重启后是 S2#2。\n\n")
 }
 
 // printDifferences warns the user if the native run differs from the graded run in the sandbox.
