@@ -1,7 +1,7 @@
 package grader
 
-// This file repeats a saved failure with other seeds. Any edit changes the timing of a run, so the saved seed can pass
-// although the bug is still there.
+// This file repeats a saved failure with other seeds. An edit that changes what a server does, unlike an added print,
+// also changes the timing of a run. So the saved seed can pass although the bug is still there.
 
 import (
 	"cmp"
