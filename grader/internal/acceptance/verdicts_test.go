@@ -93,7 +93,8 @@ func TestVerdicts(t *testing.T) {
 				f.checkUnwritten(t, found)
 				got = f.judgeBug(t, p, found)
 				got.Line, got.Rule = f.judgeCause(t, p, found, lines)
-				got.Mark = f.judgeMark(t, found)
+				got.Mark = judgePlaces(t, p, found)
+				f.checkWrongStep(t, found)
 				shrinks.add(t, p, found)
 			}
 
@@ -103,7 +104,7 @@ func TestVerdicts(t *testing.T) {
 				err = table.Update(got, ideal)
 			case exact:
 				err = table.Check(got, ideal)
-			case got.Result != table.Row(f.name).Result, got.Mark == verdicts.Elsewhere:
+			case got.Result != table.Row(f.name).Result:
 				_, err = table.Accept(got, ideal)
 			}
 			if err != nil {
@@ -386,30 +387,24 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 	return line, cause.Rule
 }
 
-// judgeMark returns the source line at which the history of a failing key has its mark, as in verdicts.Row.Mark.
-func (f fixture) judgeMark(t *testing.T, found *grader.TestResult) string {
+// checkWrongStep checks that the code of a history's wrong step, if it has any, is near the planted bug.
+func (f fixture) checkWrongStep(t *testing.T, found *grader.TestResult) {
 	if found == nil || found.Failure == nil || found.Failure.KeyHistory == nil {
-		return ""
+		return
 	}
 
 	for i, row := range found.Failure.KeyHistory.Rows {
-		switch {
-		case row.Mark.IsZero():
+		if row.Mark.IsZero() || row.Lines == nil {
 			continue
-		case row.Lines == nil:
-			return "no line"
-		case f.base == nil:
-			t.Fatalf("the fixture needs a base, so that this mark can be checked: %s", row.Mark)
 		}
-		for _, line := range opening.RowCode(found.Failure.KeyHistory, i).Lines {
-			t.Logf("marked: %s %s", line.Place(), line.Text)
-			if f.isNearBug(t, line.File, line.Line) {
-				return line.Place()
-			}
+		if f.base == nil {
+			t.Fatalf("the fixture needs a base, so that this wrong step can be checked: %s", row.Mark)
 		}
-		return verdicts.Elsewhere
+		lines := opening.RowCode(found.Failure.KeyHistory, i).Lines
+		if !slices.ContainsFunc(lines, func(l opening.Line) bool { return f.isNearBug(t, l.File, l.Line) }) {
+			t.Errorf("the history calls correct code a wrong step. Fix package keyhistory: %s\n%+v", row.Mark, lines)
+		}
 	}
-	return ""
 }
 
 // shrinkStats contains statistics for the flag -shrink, which reduces each failing run to a small scenario. It counts

@@ -9,8 +9,7 @@
 //	correct/kv           passes  30 40 30
 //	bugs/vote-not-saved  fails   persistence/crash_points 2 Election Safety @ raft/election.go:41 (vote-lost)
 //
-// If the report marks a row in the history of a key, "▶" and the marked source line follow. The table accepts no mark
-// that is far from the planted bug.
+// If the report marks a statement, "▶" follows with its line and its verb, as in "▶ raft/election.go:41 assigns".
 //
 // The table is generated, but regenerating it must not hide a regression. [Table.Update] therefore refuses to record
 // that a bug is no longer found, or that a correct program fails. A person must write such a row by hand, and add "#"

@@ -21,7 +21,7 @@ const (
 	Rejected Result = "rejected" // the program is not graded
 )
 
-// Elsewhere is the Line or Mark of a Row if all reported lines are far from the planted bug.
+// Elsewhere is the Line of a Row if all reported lines are far from the planted bug.
 const Elsewhere = "elsewhere"
 
 // A Row records how the grader judged one test program. It is one line of testdata/verdicts.txt.
@@ -37,7 +37,8 @@ type Row struct {
 	Line string
 	// Rule is the name of the diagnosis rule that found the cause, or "" if the report names no cause.
 	Rule string
-	// Mark records where the marked row of a key's history points, in the same way as Line. It is "" without a mark.
+	// Mark lists the places with their verbs, as in "raft/raft.go:42 assigns", and the omissions, as in "readPersist
+	// omits rf.log". It is "" if the report has neither. A place need not be near the planted bug.
 	Mark string
 	// Reason is a handwritten justification for an exception, such as a bug that no test finds.
 	Reason string
@@ -144,11 +145,8 @@ func (t *Table) Row(program string) Row {
 // parameter `ideal` is the result that the program should get, such as Fails for a program with a bug.
 //
 // Any other result is an error, unless it is a known exception: the current row has that same result, and a Reason.
-// For the result Fails, the two rows must also have the same Detail. A mark on correct code is always an error.
+// For the result Fails, the two rows must also have the same Detail.
 func (t *Table) Accept(got Row, ideal Result) (Row, error) {
-	if got.Mark == Elsewhere {
-		return t.Row(got.Program), fmt.Errorf("the history marks correct code. Fix package keyhistory:\n%v", got)
-	}
 	if got.Result == ideal {
 		return got, nil
 	}

@@ -1,0 +1,309 @@
+package acceptance
+
+// This file checks the places and omissions in a result against the run. It repeats the run, and reads only the raw
+// marks of the execution trace, the simulator's records and the syntax. It shares no code with the packages that choose
+// a place, so a mistake there can't confirm itself. places_verbs_test.go has the check for each verb.
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/tracer"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/sim"
+)
+
+// judgePlaces checks all places and omissions of an explained test, and returns them as in verdicts.Row.Mark. The
+// test may be nil.
+func judgePlaces(t *testing.T, p *grader.Program, found *grader.TestResult) string {
+	if found == nil {
+		return ""
+	}
+	c := newPlaceChecker(t, p, found)
+
+	var marks []string
+	judge := func(mark string, err error) {
+		if err != nil {
+			t.Errorf("%s/%s: %s is false: %v", found.Part, found.Name, mark, err)
+		}
+		if !slices.Contains(marks, mark) {
+			marks = append(marks, mark)
+		}
+	}
+	judgePlace := func(run *grader.RunResult, place *grader.Place) {
+		if place != nil {
+			t.Logf("%v, in %s: %s (node %d at %d)", place, place.Function, place.Label.En, place.Server, place.Time)
+			judge(fmt.Sprint(place, " ", place.Verb), c.checkPlace(run, *place))
+		}
+	}
+	judgeCause := func(run *grader.RunResult, first *grader.Cause) {
+		if first == nil {
+			return
+		}
+		for _, cause := range append([]grader.Cause{*first}, first.Others...) {
+			judgePlace(run, cause.Place)
+			if o := cause.Omission; o != nil {
+				judge(o.Function+" omits "+o.Variable, c.checkOmission(run, *o, cause.Server, cause.Time))
+			}
+		}
+	}
+
+	if f := found.Failure; f != nil {
+		run := new(found.FailingRun())
+		judgeCause(run, f.Cause)
+		if f.KeyHistory != nil {
+			judgePlace(run, f.KeyHistory.Place)
+		}
+		return strings.Join(marks, ", ")
+	}
+	for _, run := range found.Runs {
+		for _, v := range run.Harmless {
+			judgeCause(&run, v.Cause)
+		}
+		for _, cause := range run.Causes {
+			judgeCause(&run, &cause)
+		}
+	}
+	return strings.Join(marks, ", ")
+}
+
+// A placeChecker repeats the runs of one test.
+type placeChecker struct {
+	t       *testing.T
+	program *grader.Program
+	test    *script.Test
+	tracers map[tracer.Layer]*tracer.Tracer // made on demand, because adding probes is slow
+}
+
+func newPlaceChecker(t *testing.T, p *grader.Program, result *grader.TestResult) *placeChecker {
+	test, err := p.Lab().Test(result.Part, result.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &placeChecker{t: t, program: p, test: test, tracers: map[tracer.Layer]*tracer.Tracer{}}
+}
+
+// trace returns the execution trace of one node up to a time. It includes the statements of the given file.
+func (c *placeChecker) trace(run *grader.RunResult, file string, node int, until sim.Time) (rawTrace, error) {
+	layer := tracer.Service
+	if slices.ContainsFunc(c.program.Sources(), func(f submission.SourceFile) bool {
+		return f.Path == file && tracer.IsRaft(f)
+	}) {
+		layer = tracer.Raft
+	}
+	if c.tracers[layer] == nil {
+		made, err := tracer.New(c.t.Context(), c.program, layer)
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		c.t.Cleanup(made.Close)
+		c.tracers[layer] = made
+	}
+
+	const limit = 20_000_000 // more than any search may spend on all nodes together
+	extent := tracer.Extent{Until: until, Limit: limit, Only: []int{node}, Stop: true}
+	trace := c.tracers[layer].Repeat(c.t.Context(), c.test, run, extent)
+	if trace == nil {
+		return rawTrace{}, errors.New("tracing changes the run")
+	}
+	return rawTrace{trace}, nil
+}
+
+// checkPlace returns an error unless the statement at p did what its verb says.
+func (c *placeChecker) checkPlace(run *grader.RunResult, p grader.Place) error {
+	switch p.Verb {
+	case grader.Panics:
+		return c.checkStop(run, p, sim.FaultPanic)
+	case grader.Exits:
+		return c.checkStop(run, p, sim.FaultExit)
+	}
+
+	// The trace must include the effects of the statement. They follow at once, unless the test pauses the goroutine.
+	var err error
+	for _, until := range []sim.Time{p.Time + maxDelay, sim.Never} {
+		var trace rawTrace
+		if trace, err = c.trace(run, p.File, p.Server, until); err != nil {
+			return err
+		}
+		if err = trace.checkPlace(p); !errors.Is(err, errNoRequest) {
+			break
+		}
+	}
+	return err
+}
+
+// checkStop checks that a node stopped with a kind of fault, and that p is the student's first line in its stack.
+func (c *placeChecker) checkStop(run *grader.RunResult, p grader.Place, kind string) error {
+	var fault *sim.Record
+	c.program.Rerun(c.t.Context(), grader.Rerun{
+		Test: c.test, Run: run, Done: func() bool { return fault != nil },
+		Watch: func(r *sim.Record) {
+			if r.Kind == sim.RecFault && r.Node == p.Server && isSameTime(r.T, p.Time) {
+				fault = new(*r)
+			}
+		},
+	})
+	if fault == nil || fault.Name != kind {
+		return fmt.Errorf("node %d has no fault of the kind %s at %d", p.Server, kind, p.Time)
+	}
+
+	// The text before the first goroutine is the program's own.
+	_, stack, _ := strings.Cut(string(fault.Data), "goroutine ")
+	if line := c.program.FirstStudentLine(stack); line != p.String() {
+		return fmt.Errorf("the stack begins at %q:\n%s", line, fault.Data)
+	}
+	return nil
+}
+
+// checkOmission returns an error unless a function lacks the code that o names. The cause is about the given node and
+// time.
+func (c *placeChecker) checkOmission(run *grader.RunResult, o grader.Omission, node int, time sim.Time) error {
+	trace, err := c.trace(run, o.File, node, time+maxDelay)
+	switch {
+	case err != nil:
+		return err
+	case o.What.En == o.Function+" returns without assigning "+o.Variable+".":
+		return trace.checkNotAssigned(o, time)
+	case o.What.En == o.Function+" returns without encoding "+o.Variable+".":
+		return trace.checkNotEncoded(o)
+	}
+	return fmt.Errorf("no check knows the sentence %q", o.What.En)
+}
+
+// isSameTime reports whether two times belong to one step. A server's clock advances by 1 ns whenever it is read.
+func isSameTime(a, b sim.Time) bool { return max(a-b, b-a) < sim.Microsecond }
+
+// The checker must accept what a correct Raft does, and reject each small change of that.
+func TestFalsePlacesAreRejected(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	result := &mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^persistence/all_restart$"), Seeds: 1}).Parts[0].Tests[0]
+	c, run := newPlaceChecker(t, p, result), &result.Runs[0]
+
+	// The checker gets the same traces again and again, so record them only once.
+	var traces []rawTrace
+	for node := range c.test.Servers {
+		trace, err := c.trace(run, "raft/raft.go", node, sim.Never)
+		if err != nil {
+			t.Fatal(err)
+		}
+		traces = append(traces, trace)
+	}
+
+	// firstRun returns the first execution of the line in a function that begins with a text.
+	firstRun := func(function, text string, verb grader.Verb, object string) grader.Place {
+		var first grader.Place
+		for node, trace := range traces {
+			for at := range trace.Marks {
+				s := trace.Statement(at)
+				if s == nil || s.Function.Name.Name != function || trace.isGhost(at) {
+					continue
+				}
+				file, line := trace.Position(s.Node.Pos())
+				if strings.HasPrefix(trace.Text(file, line), text) && (first.File == "" || trace.Time(at) < first.Time) {
+					first = grader.Place{
+						File: file, Line: line, Function: function, Verb: verb, Object: object,
+						Server: node, Time: trace.Time(at),
+					}
+				}
+			}
+		}
+		if first.File == "" {
+			t.Fatalf("%s never runs %s", function, text)
+		}
+		return first
+	}
+	check := func(p grader.Place) error { return traces[p.Server].checkPlace(p) }
+
+	truths := []grader.Place{
+		firstRun("RequestVote", "rf.votedFor = ", grader.Assigns, "rf.votedFor"),
+		firstRun("startElection", "if !rf.peers[peer].Call(", grader.Sends, "Raft.RequestVote"),
+		firstRun("applier", "rf.applyCh <- ", grader.Sends, "rf.applyCh"),
+		firstRun("upToDate", "return lastIndex", grader.Returns, "lastIndex >= rf.lastIndex()"),
+		firstRun("startElection", "if votes > ", grader.Skips, "rf.matchIndex"),
+	}
+	for _, truth := range truths {
+		if err := check(truth); err != nil {
+			t.Errorf("%v %s %s: %v", &truth, truth.Verb, truth.Object, err)
+		}
+
+		lies := map[string]func(*grader.Place){
+			"line":     func(p *grader.Place) { p.Line++ },
+			"function": func(p *grader.Place) { p.Function = "Start" },
+			"object":   func(p *grader.Place) { p.Object = "rf.peers" },
+			"server":   func(p *grader.Place) { p.Server = (p.Server + 1) % len(traces) },
+			"time":     func(p *grader.Place) { p.Time -= sim.Millisecond },
+		}
+		for _, verb := range []grader.Verb{grader.Assigns, grader.Sends, grader.Returns, grader.Skips} {
+			if verb != truth.Verb {
+				lies["verb "+string(verb)] = func(p *grader.Place) { p.Verb = verb }
+			}
+		}
+		for what, falsify := range lies {
+			lie := truth
+			falsify(&lie)
+			if check(lie) == nil {
+				t.Errorf("%v %s %s is accepted with another %s", &truth, truth.Verb, truth.Object, what)
+			}
+		}
+	}
+
+	// These statements ran on that server at that time, but did something else.
+	for _, lie := range []grader.Place{
+		firstRun("RequestVote", "if args.Term < ", grader.Skips, "rf.votedFor"), // the first request gets the vote
+		firstRun("RequestVote", "if args.Term > ", grader.Skips, "rf.currentTerm"),
+		firstRun("RequestVote", "if args.Term > ", grader.Skips, "rf.commitIndex"),
+		firstRun("RequestVote", "rf.persist()", grader.Panics, ""),
+		firstRun("RequestVote", "rf.persist()", grader.Exits, ""),
+	} {
+		if c.checkPlace(run, lie) == nil {
+			t.Errorf("%v %s %s is accepted", &lie, lie.Verb, lie.Object)
+		}
+	}
+
+	for _, o := range []struct {
+		function, verb, variable string
+		isTrue                   bool
+	}{
+		{"readPersist", "assigning", "rf.role", true},
+		{"readPersist", "assigning", "rf.log", false},
+		{"persist", "encoding", "rf.role", true},
+		{"persist", "encoding", "rf.votedFor", false},
+		{"restore", "assigning", "rf.role", false}, // there is no such function
+	} {
+		omission := grader.Omission{File: "raft/persist.go", Function: o.function, Variable: o.variable}
+		omission.What.En = fmt.Sprintf("%s returns without %s %s.", o.function, o.verb, o.variable)
+		if err := c.checkOmission(run, omission, 0, run.Virtual); (err == nil) != o.isTrue {
+			t.Errorf("%s Got the error %v, want the sentence to be %t", omission.What.En, err, o.isTrue)
+		}
+	}
+}
+
+// A report could avoid every false mark by marking and quoting nothing. This test is the counterweight.
+func TestMostReportsQuoteTheBugAndMarkALine(t *testing.T) {
+	const minQuoted = 390 // raise this number if the reports get better
+
+	table := verdicts.Open(t, verdictsFile, false)
+	quoted, marked := 0, 0
+	for _, name := range table.Programs() {
+		if row := table.Row(name); strings.Contains(row.Line, ".go:") {
+			quoted++
+			if strings.Contains(row.Mark, ".go:") {
+				marked++
+			}
+		}
+	}
+	if quoted < minQuoted {
+		t.Errorf("%d reports quote the planted bug, want at least %d", quoted, minQuoted)
+	}
+	if 2*marked < quoted {
+		t.Errorf("%d of the %d reports that quote the planted bug mark a line, want at least half", marked, quoted)
+	}
+}

@@ -1,0 +1,277 @@
+package acceptance
+
+// This file checks a verb or an omission against the execution trace of one node. Of package exectrace, it uses only the
+// marks and the syntax of their statements.
+
+import (
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/sim"
+)
+
+// A rawTrace is the execution trace of one node. The parameters named `at` are positions in its list of marks.
+type rawTrace struct{ *exectrace.Trace }
+
+var errNoRequest = errors.New("the goroutine sends no request afterward")
+
+// checkPlace returns nil if any execution of p's statement at p's time did what the verb says.
+func (t rawTrace) checkPlace(p grader.Place) error {
+	check := map[grader.Verb]func(at int, object string) error{
+		grader.Assigns: t.checkAssigns, grader.Sends: t.checkSends, grader.Returns: t.checkReturns,
+		grader.Skips: t.checkSkips,
+	}[p.Verb]
+	if check == nil {
+		return fmt.Errorf("no check knows the verb %s", p.Verb)
+	}
+
+	err := fmt.Errorf("%s doesn't run this line on node %d at %d", p.Function, p.Server, p.Time)
+	for at := t.Since(p.Time - sim.Microsecond); at < len(t.Marks) && t.Time(at) < p.Time+sim.Microsecond; at++ {
+		s := t.ran(at)
+		if s == nil || s.Function.Name.Name != p.Function || !t.covers(s.Node, p.File, p.Line) {
+			continue
+		}
+		if err = check(at, p.Object); err == nil {
+			break
+		}
+	}
+	return err
+}
+
+// covers reports whether a line belongs to a statement, without its body.
+func (t rawTrace) covers(s ast.Stmt, file string, line int) bool {
+	return slices.ContainsFunc(append(headerOf(s), s), func(n ast.Node) bool {
+		f, l := t.Position(n.Pos())
+		return f == file && l == line
+	})
+}
+
+// ran returns the statement that ran at a position, or nil.
+func (t rawTrace) ran(at int) *exectrace.Statement {
+	if s := t.Statement(at); s != nil && !t.Marks[at].RunsInParent && !t.isGhost(at) {
+		return s
+	}
+	return nil
+}
+
+// isGhost reports whether the statement at a position is only a wrong entry in the compiler's line table. No basic block
+// can really contain both a statement inside an if statement, and one after it.
+func (t rawTrace) isGhost(at int) bool {
+	s := t.Statement(at)
+	if s.Parent == nil {
+		return false
+	}
+	branch, ok := s.Parent.Node.(*ast.IfStmt)
+	if !ok {
+		return false
+	}
+
+	first := at
+	for t.Marks[first].InBlock {
+		first--
+	}
+	for i := first; i == first || (i < len(t.Marks) && t.Marks[i].InBlock); i++ {
+		other := t.Statement(i)
+		if other == nil {
+			continue
+		}
+		isBelow := other.Function == s.Function && other.Node.Pos() >= branch.End()
+		isInCaller := other.Function != s.Function && calls(other.Function.Body, s.Function.Name.Name) // after inlining
+		if isBelow || isInCaller {
+			return true
+		}
+	}
+	return false
+}
+
+// after yields the later positions that belong to the same goroutine.
+func (t rawTrace) after(at int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for later := at + 1; later < len(t.Marks); later++ {
+			if t.Marks[later].Goroutine == t.Marks[at].Goroutine && !yield(later) {
+				return
+			}
+		}
+	}
+}
+
+func (t rawTrace) checkAssigns(at int, object string) error {
+	if targets := t.targetsOf(headerOf(t.Statement(at).Node)); !includesObject(targets, object) {
+		return fmt.Errorf("the statement assigns %q", targets)
+	}
+	return nil
+}
+
+func (t rawTrace) checkSends(at int, object string) error {
+	s := t.Statement(at).Node
+	if includesObject(channelsOf(headerOf(s)), object) {
+		return nil // the receiver may never come, so the simulator need not see a message
+	}
+	if !slices.Contains(calleesOf(headerOf(s)), "Call") {
+		return errors.New("the statement neither sends on that channel, nor calls Call")
+	}
+
+	for later := range t.after(at) {
+		r := t.Record(later)
+		if r == nil || r.Kind != sim.RecSend {
+			continue
+		}
+		if sim.MsgKind(r.Term) == sim.MsgReply || !includesObject([]string{r.Name}, object) {
+			return fmt.Errorf("the goroutine's next message is a %s of the kind %d", r.Name, r.Term)
+		}
+		return nil
+	}
+	return errNoRequest
+}
+
+func (t rawTrace) checkReturns(at int, object string) error {
+	s, ok := t.Statement(at).Node.(*ast.ReturnStmt)
+	if !ok {
+		return errors.New("it is not a return statement")
+	}
+	var results []string
+	for _, e := range s.Results {
+		results = append(results, types.ExprString(e))
+	}
+	if got := strings.Join(results, ", "); object != "" && object != got {
+		return fmt.Errorf("the statement returns %q", got)
+	}
+	return nil
+}
+
+// checkSkips checks that one outcome of a condition leads to a step with the object, that the goroutine had the other
+// outcome, and that it didn't take such a step anyway.
+func (t rawTrace) checkSkips(at int, object string) error {
+	condition := t.Statement(at)
+	isStep := func(nodes []ast.Node) bool {
+		return includesObject(slices.Concat(t.targetsOf(nodes), channelsOf(nodes), stringArgumentsOf(nodes)), object)
+	}
+	leadsToStep := func(s *exectrace.Statement) bool { return isStep(t.withCallees(headerOf(s.Node))) }
+
+	ran := t.executionAround(at)
+	if i := slices.IndexFunc(ran, func(s *exectrace.Statement) bool { return isStep(headerOf(s.Node)) }); i >= 0 {
+		file, line := t.Position(ran[i].Node.Pos())
+		return fmt.Errorf("the goroutine goes on to %s:%d", file, line)
+	}
+
+	err := errors.New("no such step depends on this statement")
+	for _, branch := range dependentCode(condition.Node, condition.Function) {
+		isInBranch := func(s *exectrace.Statement) bool { return branch.contains(s.Node) }
+		needed := filter(filter(t.Statements, isInBranch), leadsToStep)
+		switch {
+		case len(needed) == 0:
+		case slices.ContainsFunc(ran, func(s *exectrace.Statement) bool { return isInBranch(s) && hasEffect(s.Node) }):
+			err = errors.New("the goroutine takes the branch that leads to the step")
+		default:
+			return nil
+		}
+	}
+	return err
+}
+
+// executionAround returns the statements that a goroutine runs from the condition at a position up to the condition's
+// next execution.
+//
+// The trace can list one execution several times: after a call in the condition, after an assignment that the compiler
+// has moved, and at the end of a branch. So the result begins at the first of these listings.
+func (t rawTrace) executionAround(at int) (ran []*exectrace.Statement) {
+	condition := t.Statement(at)
+	callees := calleesOf(t.withCallees(slices.Collect(ast.Preorder(condition.Node))))
+	separates := func(s *exectrace.Statement) bool {
+		isPart := spanOf(condition.Node).contains(s.Node) || slices.Contains(callees, s.Function.Name.Name)
+		return !isPart && (hasEffect(s.Node) || exectrace.IsLoop(s.Node))
+	}
+
+	first := at
+	for earlier := at - 1; earlier >= 0 && isSameTime(t.Time(earlier), t.Time(at)); earlier-- {
+		s := t.ran(earlier)
+		if s == nil || t.Marks[earlier].Goroutine != t.Marks[at].Goroutine {
+			continue
+		}
+		if separates(s) {
+			break
+		}
+		if s == condition {
+			first = earlier
+		}
+	}
+
+	isOver := false
+	for later := range t.after(first) {
+		s := t.ran(later)
+		if s == condition && (isOver || !isSameTime(t.Time(later), t.Time(at))) {
+			break
+		}
+		if s != nil && s != condition {
+			ran = append(ran, s)
+			isOver = isOver || separates(s)
+		}
+	}
+	return ran
+}
+
+// checkNotAssigned checks the first call of o's function since the last start of the node before the given time.
+func (t rawTrace) checkNotAssigned(o grader.Omission, time sim.Time) error {
+	boot := 0
+	for at := range t.Marks {
+		if r := t.Record(at); r != nil && r.Kind == sim.RecBoot && r.T <= time {
+			boot = at
+		}
+	}
+	begin := t.firstIn(o, boot)
+	if begin < 0 {
+		return errors.New("the function doesn't run after the node's start")
+	}
+
+	function := t.Statement(begin).Function
+	callees := calleesOf(t.withCallees(slices.Collect(ast.Preorder(function.Body))))
+	for _, at := range append([]int{begin}, slices.Collect(t.after(begin))...) {
+		s := t.ran(at)
+		if s == nil {
+			continue
+		}
+		if s.Function != function && !slices.Contains(callees, s.Function.Name.Name) {
+			break // the function has returned
+		}
+		if slices.Contains(t.targetsOf(headerOf(s.Node)), o.Variable) {
+			file, line := t.Position(s.Node.Pos())
+			return fmt.Errorf("%s:%d assigns it", file, line)
+		}
+	}
+	return nil
+}
+
+// checkNotEncoded checks that o's function has run, and that it passes the variable to no call of Encode.
+func (t rawTrace) checkNotEncoded(o grader.Omission) error {
+	begin := t.firstIn(o, 0)
+	if begin < 0 {
+		return errors.New("the function never runs")
+	}
+	for _, n := range t.withCallees(slices.Collect(ast.Preorder(t.Statement(begin).Function.Body))) {
+		call, ok := n.(*ast.CallExpr)
+		if ok && calleeOf(call) == "Encode" && slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return holds(e, o.Variable) }) {
+			file, line := t.Position(n.Pos())
+			return fmt.Errorf("%s:%d encodes it", file, line)
+		}
+	}
+	return nil
+}
+
+// firstIn returns the first position from `from` on at which a statement of o's function runs, or -1.
+func (t rawTrace) firstIn(o grader.Omission, from int) int {
+	for at := from; at < len(t.Marks); at++ {
+		if s := t.ran(at); s != nil && s.Function.Name.Name == o.Function {
+			if file, _ := t.Position(s.Node.Pos()); file == o.File {
+				return at
+			}
+		}
+	}
+	return -1
+}
