@@ -34,8 +34,8 @@ const (
 	// minLeaked is the number of goroutines that each leakSample operations must leave at one line. It is below
 	// leakSample because only some kinds of operations may leak.
 	minLeaked = 8
-	// leakAttempts limits the tests of a component that are tried until one has enough operations before its first fault.
-	leakAttempts = 3
+	// leakAttempts limits the tests that are tried until one has enough operations before its first fault.
+	leakAttempts = 4
 	// drainRounds is the number of consecutive timeouts and failed RPCs that a goroutine may wait for.
 	drainRounds = 10
 )
@@ -46,31 +46,31 @@ func findLeak(ctx context.Context, p *grader.Program, passed []*grader.TestResul
 		return
 	}
 
-	// A lab can have several services, such as a controller and the replica groups. One sample of each is enough.
-	attempts := map[string]int{}
+	// The tests of a sharded lab run either its controller alone, or several groups. One sample of each kind is enough.
+	attempts := map[bool]int{}
 	code := tracer.Parse(p.Sources())
 	for _, result := range passed {
 		// A test with a single client tends to end, or to inject a fault, after a few operations.
 		test, err := p.Lab().Test(result.Part, result.Name)
-		if err != nil || test.Clients < 2 || len(result.Runs) == 0 || attempts[test.Config.Component] == leakAttempts {
+		if err != nil || test.Clients < 2 || len(result.Runs) == 0 {
 			continue
 		}
-		run := &result.Runs[0]
+		run, hasGroups := &result.Runs[0], test.Groups() > 1
 		if slices.ContainsFunc(run.Causes, func(c grader.Cause) bool { return c.Rule == LeakRule }) {
 			return
 		}
-
-		s := leakSearch{program: p, code: code, test: test, run: run}
-		early := s.sample(ctx, leakSample)
-		if early == nil {
-			attempts[test.Config.Component]++
+		if attempts[hasGroups] == leakAttempts {
 			continue
 		}
-		attempts[test.Config.Component] = leakAttempts
 
-		if c := s.confirm(ctx, early); c != nil {
+		switch c, isDecided := (leakSearch{program: p, code: code, test: test, run: run}).examine(ctx); {
+		case c != nil:
 			run.Causes = append(run.Causes, *c)
 			return
+		case isDecided:
+			attempts[hasGroups] = leakAttempts
+		default:
+			attempts[hasGroups]++
 		}
 	}
 }
@@ -90,27 +90,33 @@ type waitSample struct {
 	node  map[*exectrace.Statement]int // one of the nodes with such a goroutine
 }
 
-// confirm returns the cause for a statement at which many goroutines wait in `early`, and many more later, or nil.
-func (s leakSearch) confirm(ctx context.Context, early *waitSample) *grader.Cause {
+// examine returns the cause for a statement at which many goroutines wait, and later many more, or nil. isDecided is
+// false if the run has too few operations before its first fault.
+func (s leakSearch) examine(ctx context.Context) (_ *grader.Cause, isDecided bool) {
+	early := s.sample(ctx, leakSample)
+	if early == nil {
+		return nil, false
+	}
+
 	// Each client can have an operation in flight, whose goroutines rightly wait.
 	many := max(minLeaked, s.test.Clients+1)
 	suspects := slices.DeleteFunc(slices.Clone(s.code.Statements), func(at *exectrace.Statement) bool {
 		return early.count[at] < many
 	})
 	if len(suspects) == 0 {
-		return nil
+		return nil, true
 	}
 
 	late := s.sample(ctx, 2*leakSample)
 	if late == nil {
-		return nil
+		return nil, false
 	}
 	for _, at := range suspects {
 		if late.count[at]-early.count[at] >= many {
-			return s.describe(at, early, late)
+			return s.describe(at, early, late), true
 		}
 	}
-	return nil
+	return nil, true
 }
 
 func (s leakSearch) describe(at *exectrace.Statement, early, late *waitSample) *grader.Cause {
