@@ -90,7 +90,7 @@ type waitSample struct {
 	node  map[*exectrace.Statement]int // one of the nodes with such a goroutine
 }
 
-// examine returns the cause for a statement at which many goroutines wait, and later many more, or nil. isDecided is
+// examine returns the cause for a statement at which ever more goroutines wait, or nil. isDecided is
 // false if the run has too few operations before its first fault.
 func (s leakSearch) examine(ctx context.Context) (_ *grader.Cause, isDecided bool) {
 	early := s.sample(ctx, leakSample)
@@ -100,10 +100,7 @@ func (s leakSearch) examine(ctx context.Context) (_ *grader.Cause, isDecided boo
 
 	// Each client can have an operation in flight, whose goroutines rightly wait.
 	many := max(minLeaked, s.test.Clients+1)
-	suspects := slices.DeleteFunc(slices.Clone(s.code.Statements), func(at *exectrace.Statement) bool {
-		return early.count[at] < many
-	})
-	if len(suspects) == 0 {
+	if !slices.ContainsFunc(s.code.Statements, func(at *exectrace.Statement) bool { return early.count[at] >= many }) {
 		return nil, true
 	}
 
@@ -111,8 +108,9 @@ func (s leakSearch) examine(ctx context.Context) (_ *grader.Cause, isDecided boo
 	if late == nil {
 		return nil, false
 	}
-	for _, at := range suspects {
-		if late.count[at]-early.count[at] >= many {
+	// Another statement may grow now, because a test can begin with writes and continue with reads.
+	for _, at := range s.code.Statements {
+		if early.count[at] > 0 && late.count[at]-early.count[at] >= many {
 			return s.describe(at, early, late), true
 		}
 	}
