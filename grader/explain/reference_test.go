@@ -87,10 +87,18 @@ func TestOnlyTheSameFailureOnTheReferenceRaftPointsToTheService(t *testing.T) {
 		Facts:     grader.Facts{StuckOperation: 1},
 	}
 	for onReference, want := range map[*grader.Failure]bool{&slow: true, &stuck: false} {
-		result := &grader.TestResult{Failure: new(slow)}
-		if got := noteFailureOnReference(result, onReference); got.IsKey != want {
-			t.Errorf("stuck operation %d: got %v, want that there is a note is %t", onReference.StuckOperation, got, want)
+		note := noteFailureOnReference(&grader.TestResult{Failure: new(slow)}, onReference, false)
+		if got := !note.Text.IsZero(); got != want {
+			t.Errorf("stuck operation %d: there is a note is %t, want %t", onReference.StuckOperation, got, want)
 		}
+	}
+}
+
+func TestAFailureOfALockOnTheReferenceRaftPointsToTheLock(t *testing.T) {
+	f := &grader.Failure{Violation: grader.Violation{Property: string(check.MutualExclusion)}}
+	got := noteFailureOnReference(&grader.TestResult{Failure: f}, f, true).Text.En
+	if want := "check package lock first"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q in it", got, want)
 	}
 }
 

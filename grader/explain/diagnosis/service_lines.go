@@ -12,12 +12,12 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // Labels that the report prints next to a source line, to say what the line did (Line.Role).
 var (
-	roleReleases   = i18n.New("the last Release before it", "此前最后一次 Release")
 	roleReplaces   = i18n.New("overwrites the holder's value", "覆盖持有者的值")
 	roleStillWaits = i18n.New("still waits", "仍在等待")
 )
@@ -109,16 +109,57 @@ func (r *serviceRun) showReplySource(rpc *try) []Line {
 	return r.showAction(w)
 }
 
+// placeOfAnswer marks the statement with which a handler gave its answer: its last assignment to a field such as Err, or
+// else the return of its results. `answered` is the trace position of that answer.
+func (r *serviceRun) placeOfAnswer(answered int) placeFinder {
+	return func() *place.Place {
+		last := r.Statement(r.findInGoroutine(answered, anything))
+		if last == nil {
+			return nil
+		}
+		write := r.findInGoroutine(answered, func(s *statement) bool {
+			return s.Function == last.Function && statusFieldIn(s) != ""
+		})
+		if write < 0 {
+			return r.placeOfResult(answered, last.Function)
+		}
+		return place.Assigns(r.Trace, write, statusFieldIn(r.Statement(write)))
+	}
+}
+
+// statusFieldIn returns the field that s assigns if it tells how a request went, as Err and OK do, and otherwise "".
+func statusFieldIn(s *statement) string {
+	for _, name := range s.Names {
+		field, isField := strings.CutPrefix(name, ".")
+		isStatus := errorName.MatchString(field) || successName.MatchString(field)
+		if isField && isStatus && s.Assigns(name) != nil {
+			return field
+		}
+	}
+	return ""
+}
+
+// placeOfResult returns the last statement of a function before a trace position, if it returns values.
+func (r *serviceRun) placeOfResult(before int, function *ast.FuncDecl) *place.Place {
+	last := r.findInGoroutine(before, func(s *statement) bool { return s.Function == function })
+	if s := r.Statement(last); s != nil {
+		if n, ok := s.Node.(*ast.ReturnStmt); ok && len(n.Results) > 0 {
+			return place.Returns(r.Trace, last)
+		}
+	}
+	return nil
+}
+
 // showRelease finds the last call of Release, by any client, that began before operation o ended. It returns the
 // source line at which that call wrote to the key/value store, or else the method's signature.
 func (r *serviceRun) showRelease(o *clientOp) []Line {
 	for _, other := range slices.Backward(r.operations) {
 		if other.name == "Release" && (o.end < 0 || other.begin < o.end) {
 			if writes := r.findInOperation(other, calling("Put", "TestAndSet")); writes >= 0 {
-				return r.show(roleReleases, writes)
+				return r.show(i18n.Text{}, writes)
 			}
 			if at := r.findInOperation(other, anything); at >= 0 {
-				return []Line{r.showPart(roleReleases, at, r.Statement(at).Function.Pos())}
+				return []Line{r.showPart(i18n.Text{}, at, r.Statement(at).Function.Pos())}
 			}
 		}
 	}

@@ -212,7 +212,7 @@ func (b *builder) findCode(r *row) []int {
 		return append(r.code, b.findClientDecisions(c.operation, r.at, c.sent)...)
 	case r.code != nil || r.operation == nil || b.onlyWaits(r.operation):
 		return r.code
-	case c != nil && b.isAnswered(c):
+	case b.isAnswered(c):
 		return b.findDecision(c)
 	}
 	return b.findClientDecisions(r.operation, r.operation.begin, r.at)
@@ -301,6 +301,17 @@ func (s *scope) findDecision(c *call) []int {
 		slices.SortFunc(ran, func(a, b int) int { return b - a })
 	}
 	return s.lastDecision(ran)
+}
+
+// findReturnAfter returns the return statement that ends the function of the first of the given statements, or nothing.
+func (r *run) findReturnAfter(code []int) []int {
+	if len(code) == 0 {
+		return nil
+	}
+	function, ran := r.Statement(code[0]).Function, r.ran[r.Marks[code[0]].Goroutine]
+	next, _ := slices.BinarySearch(ran, code[0])
+	later := ran[next:min(next+maxCallerDistance, len(ran))]
+	return validPositions(r.find(later, func(s *statement) bool { return s.Function == function && is[*ast.ReturnStmt](s) }))
 }
 
 // decides reports whether s is a condition, other than that of a loop.

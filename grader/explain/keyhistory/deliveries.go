@@ -4,12 +4,10 @@ package keyhistory
 // its command, so no statement has to be recognized by its name.
 
 import (
-	"cmp"
 	"go/ast"
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -28,8 +26,7 @@ func (r *run) deliveryFor(c *call) *delivery {
 		}
 		for _, d := range r.Log.Deliveries {
 			isInTime := d.Server == c.request.Peer && start.At < d.At && d.At < c.answered
-			// A new leader may have put another command at the index.
-			if isInTime && d.Index == start.Index && isSameCommand(d.Command, start.Command) {
+			if isInTime && delivers(d, start) {
 				return d
 			}
 		}
@@ -47,19 +44,25 @@ func (s *scope) findProposal(at int) *exectrace.Start {
 		if applied == nil || applied.Goroutine != s.Marks[at].Goroutine {
 			continue // the message is still in a queue, or another goroutine has it
 		}
-		if 0 <= applied.Done && applied.Done < at {
+		if happensBy(applied.Done, at-1) {
 			return nil
 		}
 
 		for _, start := range slices.Backward(s.Log.Starts) {
 			inGroup := s.groupOf(s.nodeAt(start.At)) == s.groupOf(d.Server)
-			if inGroup && start.At < d.At && start.Index == d.Index && isSameCommand(start.Command, d.Command) {
+			if inGroup && start.At < d.At && delivers(d, start) {
 				return start
 			}
 		}
 		return nil
 	}
 	return nil
+}
+
+// delivers reports whether d has the entry of a call of Start. The index isn't enough, because a new leader may have put
+// another command there.
+func delivers(d *delivery, start *exectrace.Start) bool {
+	return d.Index == start.Index && isSameCommand(d.Command, start.Command)
 }
 
 // isSameCommand reports whether two commands are readable, and equal after encoding.
@@ -146,7 +149,7 @@ func mayPassOn(s *statement) bool {
 // was done with the delivery at the position `at`, because an applier that waits for a lock hasn't decided anything yet.
 func (s *scope) findFinalDecision(d *delivery, at int) []int {
 	applied := s.applicationOf(d, at)
-	if applied == nil || applied.Done < 0 || applied.Done > at {
+	if applied == nil || !happensBy(applied.Done, at) {
 		return nil
 	}
 	return s.findLastDecision(s.statementsAfter(applied, at))
@@ -240,41 +243,4 @@ func (s *scope) findLastDecision(ran []int) []int {
 		return code
 	}
 	return validPositions(s.find(ran, decides))
-}
-
-// addAppliedCode gives a row the code with which a server of the controller applied the operation o. The path leads to
-// the statement that wrote the configuration, if there is one.
-func (s *scope) addAppliedCode(out *grader.KeyRow, o *operation) {
-	// Only the first delivery of a retried command has an effect.
-	var d *delivery
-	for _, c := range o.calls {
-		if other := s.deliveryFor(c); other != nil && (d == nil || other.Index < d.Index) {
-			d = other
-		}
-	}
-	if d == nil {
-		return
-	}
-
-	code := s.findFinalDecision(d, len(s.Marks))
-	d = cmp.Or(s.applicationOf(d, len(s.Marks)), d)
-	ran := s.statementsAfter(d, len(s.Marks))
-	for _, st := range s.states {
-		if st.Server != d.Server || len(ran) == 0 || st.At < d.At || st.At > s.BlockEnd(ran[0]) {
-			continue
-		}
-		exectrace.Compare(st.Previous, st.Value, func(p exectrace.Path, _, after *exectrace.Value) bool {
-			if !isConfig(after) {
-				return true
-			}
-			if at := s.findWrite(&version{at: st.At, changed: []*variable{{path: slices.Clone(p)}}}); at >= d.At {
-				code = []int{at}
-			}
-			return false
-		})
-	}
-
-	out.Details = append(out.Details, i18n.Sprintf("%v got it from Raft at index %d",
-		"%v 从 Raft 收到它（索引 %d）", s.serverName(d.Server), d.Index))
-	s.addCode(out, code, nil)
 }

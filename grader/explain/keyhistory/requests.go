@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/shards"
 	"github.com/raftlab/raftlab/internal/check"
@@ -128,8 +127,9 @@ func methodOf(c *call) string { return c.request.Name[strings.LastIndexByte(c.re
 var wrongLeader = regexp.MustCompile(`(?i)(wrong|not)_?leader("|:true)`)
 
 // isAnswered reports whether a request got a reply, other than one that only says that the server is not the leader.
+// c may be nil.
 func (s *scope) isAnswered(c *call) bool {
-	if c.reply == nil || wrongLeader.MatchString(s.formatMessage(c.reply)) {
+	if c == nil || c.reply == nil || wrongLeader.MatchString(s.formatMessage(c.reply)) {
 		return false
 	}
 	return c.byLeader || s.groupSize() == 1 || !s.isEmpty(c.reply)
@@ -249,9 +249,18 @@ func (r *run) describeSilence(tries []*call) i18n.Text {
 
 // retries reports whether c repeats an earlier request whose reply had not arrived.
 func (c *call) retries(earlier *call) bool {
-	a, b := earlier.request, c.request
-	unanswered := earlier.sent < c.sent && (earlier.returned < 0 || earlier.returned > c.sent)
-	return unanswered && a.Node == b.Node && a.Name == b.Name && slices.Equal(a.Data, b.Data)
+	unanswered := earlier.sent < c.sent && !happensBy(earlier.returned, c.sent)
+	return unanswered && earlier.request.Node == c.request.Node && c.asksLike(earlier)
+}
+
+// asksLike reports whether two requests have the same method and arguments.
+func (c *call) asksLike(other *call) bool {
+	return c.request.Name == other.request.Name && slices.Equal(c.request.Data, other.request.Data)
+}
+
+// getsReplyOf reports whether one server has given the same reply to two answered requests.
+func (c *call) getsReplyOf(other *call) bool {
+	return c.request.Peer == other.request.Peer && slices.Equal(c.reply.Data, other.reply.Data)
 }
 
 // A storedConfig is a controller's attempt to put a configuration into its key/value store, in the design since 2025.
@@ -326,33 +335,6 @@ func (b *builder) addOperations() {
 	}
 }
 
-// listControllerCalls returns the history for a test of the controller until 2024, which has no keys: the last changes,
-// each with the reply that ended it. The failure itself shows the configuration that followed.
-func (s *scope) listControllerCalls() *grader.KeyHistory {
-	changes := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool {
-		return o.end < 0 || !(o.changesConfig() || o.method() == "Move")
-	})
-	if len(changes) == 0 || s.Full {
-		return nil
-	}
-	slices.SortFunc(changes, func(x, y *operation) int { return x.end - y.end })
-
-	h := &grader.KeyHistory{Title: i18n.New("The last calls that change the configuration", "最后几次修改配置的调用")}
-	for _, o := range changes[max(0, len(changes)-focusedRows):] {
-		r := grader.KeyRow{Time: s.Time(o.end), Server: o.node, Who: s.nameOf(o.node), What: i18n.Sprintf(
-			"%s returns (called at %s)", "%s 返回（%s 调用）", shorten(o.text, maxCall), seconds(s.Time(o.begin)))}
-		if c := s.lastAnswer(o); c != nil {
-			r.Details = s.describeTries(o, c)
-			if !c.byLeader && len(s.leads) > 0 {
-				r.Details[0] = r.Details[0].Add(i18n.New(", and was not the leader then", "，当时它不是领导者"))
-			}
-		}
-		h.Rows = append(h.Rows, r)
-	}
-	s.addAppliedCode(&h.Rows[len(h.Rows)-1], changes[len(changes)-1])
-	return h
-}
-
 // lastAnswer returns the RPC that decided an operation's result. For a stuck operation, it returns the last RPC that
 // was answered, preferably by a leader. The result may be nil.
 func (s *scope) lastAnswer(o *operation) (last *call) {
@@ -370,7 +352,7 @@ func (s *scope) lastAnswer(o *operation) (last *call) {
 		return 0
 	}
 	for _, c := range o.calls {
-		inTime := c.returned >= 0 && (o.end < 0 || c.returned < o.end)
+		inTime := c.returned >= 0 && o.runsAfter(c.returned)
 		if inTime && s.storesKeys(c.request.Peer) && rank(c) >= 0 && (last == nil || rank(c) >= rank(last)) {
 			last = c
 		}
@@ -406,7 +388,7 @@ func (s *scope) describeTries(o *operation, answer *call) (details []i18n.Text) 
 		case !s.storesKeys(c.request.Peer):
 		case c.returned < 0:
 			unanswered = append(unanswered, c)
-		case answer != nil && c.request.Peer == answer.request.Peer && slices.Equal(c.reply.Data, answer.reply.Data):
+		case answer != nil && c.getsReplyOf(answer):
 			equalReplies++
 		}
 	}
@@ -418,7 +400,8 @@ func (s *scope) describeTries(o *operation, answer *call) (details []i18n.Text) 
 		}
 		details = append(details, text)
 	}
-	if n := len(unanswered); n > 0 && (answer == nil || !s.isAnswered(answer) || (o.isWrite && o.end >= 0)) {
+	mayRepeatWrite := o.isWrite && o.end >= 0 // a request without a reply may have taken effect too
+	if n := len(unanswered); n > 0 && (!s.isAnswered(answer) || mayRepeatWrite) {
 		details = append(details, i18n.Sprintf("requests without a reply: %d, the last one to %v",
 			"没有回复的请求：%d 个，最后一个发往%v", n, s.serverName(unanswered[n-1].request.Peer)))
 	}
