@@ -34,6 +34,11 @@ func (rf *Raft) reset() {
 		rf.votes = 0
 	}
 	rf.granted = false
+}
+func (rf *Raft) store() {
+	rf.log = rf.log[:n]
+	rf.log = append(rf.log, entries...)
+	report(n)
 }`
 
 // quotedValues returns the values of each line in the path through the last statement. `play` makes the trace of a
@@ -57,6 +62,10 @@ func quotedValues(play func(*exectrace.Recorder)) map[int]string {
 
 func setTerm(r *exectrace.Recorder, term int64) {
 	r.Write(0, map[exectrace.Variable][]int64{"term": {term}})
+}
+
+func setLogLength(r *exectrace.Recorder, n int) {
+	r.Write(0, map[exectrace.Variable][]int64{"log[].Term": make([]int64, n)})
 }
 
 func TestAPathSaysOnlyWhatTheTraceProves(t *testing.T) {
@@ -86,6 +95,20 @@ func TestAPathSaysOnlyWhatTheTraceProves(t *testing.T) {
 			setTerm(r, 2)
 			r.ExecuteBlock(0, "a.go", 17, 19)
 		}, map[int]string{17: "", 18: "", 19: ""}},
+		{"a cut is stored during the append", func(r *exectrace.Recorder) {
+			setLogLength(r, 7)
+			r.Execute(0, "a.go", 28, 29)
+			setLogLength(r, 5)
+			r.Execute(0, "a.go", 29)
+			setLogLength(r, 6)
+			r.Execute(0, "a.go", 30)
+		}, map[int]string{28: "len(rf.log): 7→5", 29: "len(rf.log): 5→6", 30: ""}},
+		{"a cut and an append show as one change", func(r *exectrace.Recorder) {
+			setLogLength(r, 7)
+			r.Execute(0, "a.go", 28, 29)
+			setLogLength(r, 5)
+			r.Execute(0, "a.go", 30)
+		}, map[int]string{28: "len(rf.log): 7→…", 29: "len(rf.log): …→5", 30: ""}},
 	} {
 		if diff := cmp.Diff(c.want, quotedValues(c.play)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", c.name, diff)
