@@ -71,29 +71,25 @@ func (r *replay) findReplyIndex(c *call) int {
 // updated nextIndex after the reply to c or failed to, and the line that made the reply.
 func (r *replay) blameNextIndex(c *call) lineFinder {
 	return func() []Line {
-		sets := r.setting(r.Named.Next)
-		end := r.replyHandlingEnd(c)
-		again := r.Last(c.From, c.Returned, end, r.settingField(c.request.Index.Name()))
-		// The next request ends the search, unless it was built while the sending goroutine had yet to read the reply.
-		if last := r.findLatest(c.Sent, end); again >= 0 && !(again < last && r.handlesOwnReply(c, last)) {
-			end = again
-		}
-		// If the sending goroutine handles the reply itself, search only its statements. The other goroutines serve
-		// other followers, or send the next heartbeat.
-		search := func(ok filter) int { return r.Last(c.From, c.Returned, end, ok) }
-		if last := r.findLatest(c.Sent, end); r.handlesOwnReply(c, last) {
-			end = last
-			search = func(ok filter) int {
-				if at := r.LastInGoroutine(c.Sent, end, ok); at > c.Returned {
-					return at
-				}
-				return -1
-			}
-		}
+		sets, end := r.setting(r.Named.Next), r.findNextRequest(c)
+		in := r.afterReplyUpTo(c, end)
+		search := func(ok filter) int { return in(end, ok) }
 
 		updates := firstFound(r.findIgnoredCopy(c.From, c.Returned, end, sets), search(sets), r.findBlockingTestBy(search, sets))
 		return r.showAction(updates, firstFound(r.findReplyIndex(c), r.findAnswer(c)))
 	}
+}
+
+// findNextRequest returns the position at which the sender of c builds its next request, or else has handled the reply.
+func (r *replay) findNextRequest(c *call) int {
+	end := r.replyHandlingEnd(c)
+	again := r.Last(c.From, c.Returned, end, r.settingField(c.request.Index.Name()))
+	// Another goroutine may build a request while the sending one has yet to read the reply.
+	last := r.findLatest(c.Sent, end)
+	if again < 0 || (again < last && r.handlesOwnReply(c, last)) {
+		return end
+	}
+	return again
 }
 
 // handlesOwnReply reports whether the goroutine that sent request c also processes the reply. That is assumed if,

@@ -25,8 +25,10 @@ func (r *replay) inHandler(c *call) search {
 }
 
 // afterReply searches the code with which the sender of c handled the reply.
-func (r *replay) afterReply(c *call) search {
-	end := r.replyHandlingEnd(c)
+func (r *replay) afterReply(c *call) search { return r.afterReplyUpTo(c, r.replyHandlingEnd(c)) }
+
+func (r *replay) afterReplyUpTo(c *call, end int) search {
+	// If the sending goroutine handles the reply itself, the others serve other followers, or send the next heartbeat.
 	if !r.handlesOwnReply(c, r.findLatest(c.Sent, end)) {
 		return r.onServer(c.From, c.Returned, end)
 	}
@@ -113,7 +115,7 @@ func (r *replay) markHiddenTerm(c *call) placeFinder {
 
 // markNextIndex returns a placeFinder for the leader's update of nextIndex after the reply to c.
 func (r *replay) markNextIndex(c *call) placeFinder {
-	return func() *place.Place { return r.placeUpdate(r.afterReply(c), r.Named.Next) }
+	return func() *place.Place { return r.placeUpdate(r.afterReplyUpTo(c, r.findNextRequest(c)), r.Named.Next) }
 }
 
 // leaderValue matches the value of a role variable in a leader, as in "rf.role = Leader" or "rf.isLeader = true".
