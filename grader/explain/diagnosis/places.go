@@ -187,6 +187,16 @@ func (r *replay) markApply(s *server) placeFinder {
 	return func() *place.Place { return place.SendsOnChannel(r.Trace, r.findApply(previousAt, at)) }
 }
 
+// markCommand is like markApply for a message with a wrong command. It prefers the statement that filled in the command.
+func (r *replay) markCommand(s *server) placeFinder {
+	findSend := r.markApply(s)
+	return func() *place.Place {
+		sends := findSend()
+		fills := r.LastInGoroutine(sends.At(), sends.At(), r.settingField("Command"))
+		return cmp.Or(place.Assigns(r.Trace, fills, "Command"), sends)
+	}
+}
+
 // markApplyOrder is like markApply for a command that is out of order. If lastApplied was set to just below the
 // command's index, the sender only goes on from there, and that assignment is the place.
 func (r *replay) markApplyOrder(s *server, m applyMsg) placeFinder {

@@ -71,7 +71,8 @@ var startResult = &rule{
 		case r.ViolatedAfter(r.now):
 			r.report(s, r.now, r.blameStartResult(c),
 				"Server %d accepts a command, and Start returns index %d and term %d.",
-				"服务器 %d 接受了命令，Start 返回索引 %d 和任期 %d。", c.Index, c.Term).marking(r.markStartResult(c))
+				"服务器 %d 接受了命令，Start 返回索引 %d 和任期 %d。", c.Index, c.Term,
+			).marking(r.markStartResult(c))
 		}
 	},
 }
@@ -121,7 +122,8 @@ var applyOrder = &rule{
 		case m.Kind == sim.RecApplySnapshot && m.index < s.applied:
 			f := r.report(s, at, order,
 				"Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
-				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied).marking(r.markApply(s))
+				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied,
+			).marking(r.markApply(s))
 			if c := r.findOutdatedSnapshot(s, m.index); c != nil {
 				f.lines = func() []Line {
 					reads := r.findNext(s.id, c.Arrived, func(st *statement) bool { return st.Uses(c.request.Index.Name()) })
@@ -131,7 +133,8 @@ var applyOrder = &rule{
 			}
 		case r.isOutOfOrder(s, m) && r.findUnreadableSnapshot(s) < 0:
 			r.report(s, at, order, "Server %d sends index %d on applyCh, but the next index must be %d.",
-				"服务器 %d 向 applyCh 发送了索引 %d，但下一个索引应该是 %d。", m.index, s.applied+1).marking(r.markApplyOrder(s, m))
+				"服务器 %d 向 applyCh 发送了索引 %d，但下一个索引应该是 %d。", m.index, s.applied+1,
+			).marking(r.markApplyOrder(s, m))
 		}
 	},
 }
@@ -163,18 +166,21 @@ var wrongCommand = &rule{
 		case m.differs && comparable && !r.renumbers:
 			r.report(s, at, func() []Line { return r.showField(at, "Command") },
 				"Server %d hands its service a command for index %d that differs from the one in its log.",
-				"服务器 %d 为索引 %d 交给服务的命令，与它日志中该处的命令不同。", m.index).marking(r.markApply(s))
+				"服务器 %d 为索引 %d 交给服务的命令，与它日志中该处的命令不同。", m.index,
+			).marking(r.markCommand(s))
 		case m.command != 0 && m.command == s.command:
 			r.report(s, at, func() []Line {
 				return append(r.showChange(s.id, r.Named.Log, at), r.showField(at, "Command")...)
 			}, "Server %d hands its service the same command for the indexes %d and %d.",
-				"服务器 %d 为索引 %d 和 %d 交给服务的是同一条命令。", s.applied, m.index).marking(r.markApply(s))
+				"服务器 %d 为索引 %d 和 %d 交给服务的是同一条命令。", s.applied, m.index,
+			).marking(r.markApply(s))
 		case len(r.starts.All) == 0:
 			r.report(s, at, func() []Line {
 				return append(r.showField(at, "Command"), r.showChange(s.id, r.Named.Log, at)...)
 			},
 				"Server %d hands its service entry %d as a command, although nobody has called Start.",
-				"服务器 %d 把条目 %d 当作命令交给了服务，但还没有人调用过 Start。", m.index).marking(r.markApply(s))
+				"服务器 %d 把条目 %d 当作命令交给了服务，但还没有人调用过 Start。", m.index,
+			).marking(r.markApply(s))
 		}
 	},
 }

@@ -244,7 +244,8 @@ var leaderCommit = &rule{
 		switch {
 		case r.lacksMajority(s, leader, i):
 			r.report(s, at, wrote, "Server %d commits entry %d, although no majority has it.",
-				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).marking(commits).upTo(i).isHarmless = r.harmlessIfKept(i, term)
+				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i,
+			).marking(commits).upTo(i).isHarmless = r.harmlessIfKept(i, term)
 		case atRisk && !ownConfirmed && !r.unreadable:
 			r.report(s, at, wrote,
 				"Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",

@@ -48,7 +48,8 @@ var entryDropped = &rule{
 			r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 		case !s.log.Known:
 			lines := func() []Line { return r.showLogWrite(s, at) }
-			r.reportText(s, at, lines, w.What).marking(r.markLogWrite(s)).isHarmless = func() bool { return s.applied >= w.index }
+			f := r.reportText(s, at, lines, w.What).marking(r.markLogWrite(s))
+			f.isHarmless = func() bool { return s.applied >= w.index }
 		}
 	},
 }
@@ -109,7 +110,8 @@ var wrongEntry = &rule{
 				stores := func() *place.Place {
 					return cmp.Or(r.placeUpdate(r.inHandler(c), r.Named.Log), r.placeAcceptance(c))
 				}
-				r.report(s, r.now, lines, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
+				r.report(s, r.now, lines,
+					"Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
 					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i,
 				).marking(stores).isHarmless = r.harmlessIfRegained(s, i, e.Term)
 				return

@@ -235,13 +235,15 @@ var notLeader = &rule{
 		}
 		if located {
 			r.report(s, c.Called, lines, "Server %d accepts a command in term %d, although it has not won that election.",
-				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term).marking(r.markStartResult(c))
+				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term,
+			).marking(r.markStartResult(c))
 			return
 		}
 		// Without the entry, only Start's result is known. The server may have accepted the command as the leader of an
 		// earlier term, and learned of the new term before Start returned.
 		r.report(s, c.Called, lines,
 			"On server %d, Start returns true and term %d, although the server has not won the election of that term.",
-			"在服务器 %d 上，Start 返回了 true 和任期 %d，但该服务器并没有赢得这个任期的选举。", term).marking(r.markStartResult(c))
+			"在服务器 %d 上，Start 返回了 true 和任期 %d，但该服务器并没有赢得这个任期的选举。", term,
+		).marking(r.markStartResult(c))
 	},
 }

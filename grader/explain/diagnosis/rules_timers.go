@@ -35,7 +35,8 @@ var timerRestarted = &rule{
 		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !comparison.before.leads {
 			r.report(s, r.now, func() []Line { return r.showAction(reset) },
 				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
-				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.From).marking(r.markTimerReset(c)).isHarmless = never
+				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.From,
+			).marking(r.markTimerReset(c)).isHarmless = never
 		}
 	},
 }

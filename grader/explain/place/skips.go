@@ -96,7 +96,8 @@ func (step Step) Guards(code *exectrace.Code) func(*exectrace.Statement) bool {
 	return func(s *exectrace.Statement) bool {
 		guards, isKnown := known[s]
 		if !isKnown {
-			guards = slices.ContainsFunc(branchesOf(code, s), func(b branch) bool { return step.findIn(code, b.statements) != "" })
+			hasStep := func(b branch) bool { return step.findIn(code, b.statements) != "" }
+			guards = slices.ContainsFunc(branchesOf(code, s), hasStep)
 			known[s] = guards
 		}
 		return guards
