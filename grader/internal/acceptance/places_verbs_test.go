@@ -254,9 +254,11 @@ func (t rawTrace) checkNotEncoded(o grader.Omission) error {
 	if begin < 0 {
 		return errors.New("the function never runs")
 	}
+
+	holdsVariable := func(e ast.Expr) bool { return holds(e, o.Variable) }
 	for _, n := range t.withCallees(slices.Collect(ast.Preorder(t.Statement(begin).Function.Body))) {
 		call, ok := n.(*ast.CallExpr)
-		if ok && calleeOf(call) == "Encode" && slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return holds(e, o.Variable) }) {
+		if ok && calleeOf(call) == "Encode" && slices.ContainsFunc(call.Args, holdsVariable) {
 			file, line := t.Position(n.Pos())
 			return fmt.Errorf("%s:%d encodes it", file, line)
 		}
