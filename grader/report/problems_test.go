@@ -201,7 +201,8 @@ func TestAnInterruptedBuildCountsNoTests(t *testing.T) {
 func TestUnwrittenPartsAreOneRow(t *testing.T) {
 	res := withCauses(1, 2, 3)
 	for _, p := range res.Parts[1:] {
-		p.Tests[0].Failure.Unfinished = true
+		f := p.Tests[0].Failure
+		f.Unfinished, f.Cause.Place = true, nil
 	}
 	checkShortReport(t, res)
 }
