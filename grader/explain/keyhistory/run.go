@@ -4,6 +4,7 @@ package keyhistory
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -52,6 +53,15 @@ type operation struct {
 
 func (o *operation) method() string { return strings.Split(o.text, "(")[0] }
 
+// writesTo reports whether o tries to write a value under the key.
+func (o *operation) writesTo(key string) bool { return o.isWrite && o.key == key }
+
+// isFinishedGet reports whether o is a Get that has returned. o may be nil.
+func (o *operation) isFinishedGet() bool { return o != nil && o.method() == "Get" && o.end >= 0 }
+
+// runsAfter reports whether o has not returned by a position.
+func (o *operation) runsAfter(at int) bool { return o.end < 0 || o.end > at }
+
 // changesConfig reports whether o is a controller's work, and not a Query or one of the test's own helpers.
 func (o *operation) changesConfig() bool {
 	return slices.Contains([]string{"ChangeConfigTo", "InitController", "Join", "Leave", "Recover"}, o.method())
@@ -97,7 +107,7 @@ func newRun(t *exectrace.Trace, f Failure) *run {
 	r.indexTurns()
 	r.labelOperations()
 	if f.Property != check.LogSize {
-		r.failed = r.findFailedOperation()
+		r.failed = r.operationByID(cmp.Or(f.Stuck, f.Judged))
 	}
 	return r
 }
@@ -138,6 +148,9 @@ func (r *run) isSharded() bool { return r.failure.Groups > 1 }
 func (r *run) storesKeys(node int) bool {
 	return r.groupOf(node) > 0 || (r.groupOf(node) == 0 && !r.isSharded())
 }
+
+// happensBy reports whether an event happens at or before the position `at`. The event -1 never happens.
+func happensBy(event, at int) bool { return 0 <= event && event <= at }
 
 func (r *run) nodeAt(at int) int { return int(r.Marks[at].Server) }
 
@@ -222,21 +235,14 @@ func (r *run) labelOperations() {
 	r.operations = slices.DeleteFunc(r.operations, func(o *operation) bool { return o.id == 0 })
 }
 
-// findFailedOperation returns the operation that is stuck, or the one whose result made the run fail.
-func (r *run) findFailedOperation() (failed *operation) {
-	id := r.failure.Stuck
-	if list := r.failure.Operations; len(list) > 0 {
-		id = slices.MaxFunc(list, func(a, b check.Operation) int { return int(a.Return - b.Return) }).ID
-	}
-
+// operationByID returns nil if the trace lacks the operation, or if id is 0.
+func (r *run) operationByID(id uint64) *operation {
 	for _, o := range r.operations {
-		// Without an ID, the test's script has rejected a result. It does so as soon as the operation returns.
-		rejected := id == 0 && o.end >= 0 && r.Time(o.end) == r.failure.Time
-		if o.id == id || rejected {
-			failed = o
+		if o.id == id {
+			return o
 		}
 	}
-	return failed
+	return nil
 }
 
 func (r *run) indexLives() {
