@@ -108,7 +108,7 @@ func TestSubject(t *testing.T) {
 		{"the Raft of a busy service", `"property": "Work", "servers": 3, "code": "raft/a.go:3"`, ""},
 		{"a busy service", `"property": "Work", "servers": 3, "code": "kv/a.go:3"`, "kv/a.go:3"},
 	} {
-		if got := Place(parse(t, c.failure)); got != c.want {
+		if got := Subject(parse(t, c.failure)); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
