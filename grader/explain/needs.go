@@ -28,7 +28,7 @@ func needsRaftTrace(p *grader.Program, t *grader.TestResult) bool {
 
 	broken := check.Property(f.Property)
 	hasRules := f.Time > 0 && test.Groups() == 1 && diagnosis.Explains(broken, isService(p))
-	if hasOnlyStack(f) {
+	if diagnosis.HasOnlyStack(f) {
 		return !isService(p) // for a service, see traceServicePanics
 	}
 	return hasRules || broken == check.NoDeadlock
@@ -66,25 +66,8 @@ func traceableTest(p *grader.Program, t *grader.TestResult) *script.Test {
 	return test
 }
 
-// hasOnlyStack reports whether the program ended with a panic or an exit, and only the lines in its stack are known so
-// far. An exit counts, because log.Fatal is a common way to write an assertion.
-func hasOnlyStack(f *grader.Failure) bool {
-	stopped := f.Cause != nil && f.Cause.What.IsZero()
-	return stopped && (f.Property == string(check.NoPanic) || f.Property == string(check.NoExit))
-}
-
 // needsOnlyPath reports whether f is a panic or an exit that no rule of Raft can explain. Its path can be quoted without
 // knowing which variable is the term or the log.
 func needsOnlyPath(f *grader.Failure) bool {
-	return hasOnlyStack(f) && !timeline.IsBadIndex(f.Found.En)
-}
-
-// isExplained reports whether the cause of f is known without tracing the run statement by statement. Tracing then
-// only adds source lines to the events in f.Steps.
-func isExplained(f *grader.Failure) bool {
-	if f.Cause != nil {
-		// A deadlock still needs a trace, which shows when the lock was taken.
-		return f.Cause.Lines != nil && !isDeadlock(f)
-	}
-	return !f.Conclusion.IsZero()
+	return diagnosis.HasOnlyStack(f) && !timeline.IsBadIndex(f.Found.En)
 }

@@ -325,12 +325,12 @@ func (s *search) analyzeRaft(e *examination, trace *exectrace.Trace) {
 	f, schema := e.current(), s.program.MessageSchema()
 	var c *diagnosis.Cause
 	switch {
-	case isExplained(f) && !hasOnlyStack(f):
+	case diagnosis.BeatsTrace(f):
 	case isDeadlock(f):
 		c = diagnosis.Deadlock(trace, f.Stack, f.Server)
 	case needsOnlyPath(f):
 		c = diagnosis.Panic(trace, f.Cause)
-	case hasOnlyStack(f):
+	case diagnosis.HasOnlyStack(f):
 		e.found.Unread = s.roles.DescribeUnrecognized()
 		c = diagnosis.BadIndex(trace, s.roles, schema, f.Cause)
 	default:

@@ -16,7 +16,7 @@ import (
 // servicePanics returns one failed test for each line at which a service, its Raft or its client stopped.
 func servicePanics(p *grader.Program, failed []*examination) (panics []*examination) {
 	for _, e := range failed {
-		if !isService(p) || !canTraceService(p, e.TestResult) || !hasOnlyStack(e.Failure) {
+		if !isService(p) || !canTraceService(p, e.TestResult) || !diagnosis.HasOnlyStack(e.Failure) {
 			continue
 		}
 		if !slices.ContainsFunc(panics, func(other *examination) bool { return other.Failure.Code == e.Failure.Code }) {
@@ -26,7 +26,7 @@ func servicePanics(p *grader.Program, failed []*examination) (panics []*examinat
 	return panics
 }
 
-// stopsInRaft reports whether the line at which the program stopped belongs to Raft. hasOnlyStack(f) must be true.
+// stopsInRaft reports whether the line at which the program stopped belongs to Raft. diagnosis.HasOnlyStack(f) must be true.
 func stopsInRaft(p *grader.Program, f *grader.Failure) bool {
 	return slices.ContainsFunc(p.Sources(), func(file submission.SourceFile) bool {
 		return tracer.IsRaft(file) && file.Path == f.Cause.Lines[0].File

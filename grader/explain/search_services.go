@@ -46,9 +46,7 @@ func (s *search) costKind(f *grader.Failure) check.Kind {
 // analyzeService finds the cause and the key's history in the execution trace of a service.
 func (s *search) analyzeService(e *examination, trace *exectrace.Trace) {
 	f := e.Failure
-	// A sentence about the requests of a stuck client doesn't tell whose code is at fault, but the history may.
-	needsHistory := f.StuckOperation != 0 && f.Cause == nil && f.KeyHistory == nil
-	if isExplained(f) && !needsHistory {
+	if diagnosis.BeatsTrace(f) {
 		return // f.Steps was chosen to go with the cause
 	}
 

@@ -1,7 +1,12 @@
 package diagnosis
 
-// This file decides which finding a report shows, and why it beats the others. Choose picks among the analyses. The two
-// analyses of execution traces have many rules each, and their order follows: first for Raft, then for a service.
+// This file decides which finding a report shows, and why it beats the others. A failure is examined twice: first from
+// its events and the source code, and then, unless that has settled it (BeatsTrace), with an execution trace. Choose
+// picks among the analyses each time. The two analyses of execution traces have many rules each, and their order
+// follows: first for Raft, then for a service.
+//
+// Two analyses have a single finding, which they select themselves: FailedRun.Unwritten takes the first missing feature
+// in the order in which students write them, and keyhistory.Build takes the earliest mistake in a key's history.
 
 import (
 	"cmp"
@@ -17,46 +22,41 @@ import (
 func Choose(lab *grader.Lab, f grader.Failure, found Findings) grader.Failure {
 	f.Facts = found.addFacts(f.Facts)
 	f.Explanation = found.addNotes(f.Explanation)
+
+	// The conclusion is the most specific sentence: a cause names the wrong step, the timeline names the wrong RPC, and a
+	// history without a mark only states a contradiction.
+	history, fact := chooseHistory(f.Cause, found)
+	f.KeyHistory = cmp.Or(history, f.KeyHistory)
 	if x := found.Timeline; x != nil {
 		f.Steps, f.Conclusion = x.Steps, x.Conclusion
 	}
-
-	history, fact := chooseHistory(f.Cause, found)
-	f.KeyHistory = cmp.Or(history, f.KeyHistory)
 	f.Conclusion = cmp.Or(f.Conclusion, fact)
 
 	c := ChooseCause(f.Cause, found)
 	if c != nil {
 		f.Cause = c.Stored()
 		f.Conclusion = cmp.Or(c.What, f.Conclusion)
-		if c.steps != nil {
-			f.Steps = c.steps
-		}
+		f.Steps = firstList(c.steps, f.Steps) // the events that prove the cause, instead of those near the violation
 	}
-	if found.Steps != nil {
-		f.Steps = found.Steps
-	}
+	f.Steps = firstList(found.Steps, f.Steps) // the same events, now with their code
 
 	f.Unfinished = f.Cause.Is(grader.CauseUnwritten)
 	if f.Unfinished {
 		f.Activity = nil // the goroutines only wait for the missing code
 	}
 	f.Hints, f.GeneralHints = chooseHints(lab, &f, c, found)
+	if slices.Contains(f.Hints, found.RPCHint) {
+		f.EvidenceWithLines = append(slices.Clip(f.EvidenceWithLines), found.RPCHint)
+	}
 	return f
 }
 
 // ChooseCause returns the best of the causes that were found. It returns nil if there is none, or if none beats
 // `earlier`, which is the result of an earlier choice, or nil.
 func ChooseCause(earlier *grader.Cause, found Findings) *Cause {
-	return cmp.Or(
+	withoutTrace := cmp.Or(
 		// Most programs are unfinished, and until the missing code is written, every other finding is a symptom.
 		found.Unwritten,
-		// This is looked for only if no cause has a sentence, or if the leader is idle. It then tells what the server
-		// waits for, while the others only show that it waits.
-		found.StuckHandler,
-		// An execution trace has the first wrong step, and the code that ran. All later findings are only evidence from
-		// messages or stacks.
-		tracedCause(earlier, found),
 		// A clerk's result that its replies don't support is wrong, whatever else happened.
 		found.Evident,
 		// A crash or a deadlock ended the run at this very code.
@@ -66,6 +66,36 @@ func ChooseCause(earlier *grader.Cause, found Findings) *Cause {
 		// Without a trace, nothing links a broken rule to the failure.
 		found.Observed,
 	)
+	withTrace := cmp.Or(
+		// This is looked for only if no cause has a sentence, or if the leader is idle. It then tells what the server
+		// waits for, while the others only show that it waits.
+		found.StuckHandler,
+		tracedCause(earlier, found),
+	)
+
+	// A trace is analyzed only if the first examination left something open (see BeatsTrace).
+	return cmp.Or(withTrace, withoutTrace)
+}
+
+// BeatsTrace reports whether f's explanation says more than the analysis of an execution trace could. That analysis is
+// then left out, and the trace only adds code to f's events.
+func BeatsTrace(f *grader.Failure) bool {
+	switch {
+	case f.Unfinished:
+		return true
+	case HasOnlyStack(f):
+		return false // the stack shows where the program stopped, and the trace shows how it got there
+	case f.Property == string(check.NoDeadlock) && f.Cause != nil:
+		return false // only the trace shows when the lock was taken
+	case f.Cause != nil:
+		// A cause that needed no trace, such as a field that labgob drops, makes correct code misbehave. The trace would
+		// find only those consequences. But a cause without lines leaves the student nothing to read.
+		return f.Cause.Lines != nil
+	case f.StuckOperation != 0 && f.KeyHistory == nil:
+		return false // a sentence about a stuck client's requests doesn't tell whose code is at fault, but a history may
+	}
+	// The timeline draws a conclusion only if the messages prove it, for example that no request ever gets a reply.
+	return !f.Conclusion.IsZero()
 }
 
 // tracedCause returns found.Traced, unless that says less than the earlier cause.
@@ -115,6 +145,9 @@ func chooseHints(lab *grader.Lab, f *grader.Failure, c *Cause, found Findings) (
 	}
 
 	if x := found.Timeline; x != nil {
+		// Hints that fit the cause replace those that fit the events, which replace the property's. A warning of labgob
+		// (First) may be unrelated, so it only goes in front. The place of the RPC says nothing about what to change, so
+		// it comes last.
 		fitted := x.Advice
 		if c != nil && c.hints != nil {
 			fitted = c.hints
@@ -188,6 +221,7 @@ func topicsOf(broken check.Property, hasLeader bool) []topic {
 	case check.ApplyOrder, check.SnapshotIntegrity:
 		return []topic{snapshots, applying, forbidden}
 	case check.LeaderElected:
+		// Only a wrong term keeps a cluster from electing anybody. Other forbidden steps make it elect too many.
 		return []topic{terms, leaderless, unstable, forbidden, stuck}
 	case check.LeaderStability:
 		return []topic{terms | votes, unstable}
@@ -195,6 +229,8 @@ func topicsOf(broken check.Property, hasLeader bool) []topic {
 		if !hasLeader {
 			return []topic{terms, leaderless, forbidden, unstable, stuck}
 		}
+		// There is a leader, so elections explain the least. Replication that never advances explains more than slow
+		// replication, which may still miss the deadline.
 		return []topic{forbidden, stuck, wasteful, unstable, leaderless}
 	case check.RPCBudget, check.ByteBudget, check.Work:
 		return []topic{logs | snapshots, stuck, wasteful}
@@ -229,7 +265,8 @@ func bestFinding(found []*finding, topics []topic) *finding {
 }
 
 // wrongSteps lists the diagnosis rules for behavior that Raft or the lab forbids. If two of them report the same
-// event, the earlier rule in the list wins. Otherwise the order doesn't matter, because the earliest event wins.
+// event, the earlier rule in the list wins, so a rule about a wrong variable precedes the rules about the messages that
+// result from it. Otherwise the order doesn't matter, because the earliest event wins.
 var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
 	tailKept, wrongEntry, logGap, uncommitted, wrongSnapshot, unreadableSnapshot, entryLost, wrongRequest, matchTooHigh,
@@ -240,8 +277,18 @@ var wrongSteps = []*rule{
 // The list `stalls` holds the rules for behavior that a correct server may show for a while. These rules can explain
 // only a lack of progress. The order matters: each mistake can cause the mistakes that follow it in the list.
 var stalls = []*rule{
-	noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
-	commitIgnored, notApplied, notCommitted, sameRequest, notSent, leaderStands, silentLeader, earlyElection, stepsDown,
+	// A server whose Make or Start is blocked does nothing else either.
+	noReturn,
+	// Elections come first, because nothing is replicated without a leader. A server that mishandles a message makes the
+	// timers of all servers expire in vain, so the rules about timers follow those about messages.
+	termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused,
+	noElection, timerRestarted, splitVotes,
+	// Then the way of an entry, backward from applyCh. Any follower may lag for a while, but an entry that has got as far
+	// as a later stage shows that the earlier stages work.
+	commitIgnored, notApplied, notCommitted, sameRequest, notSent,
+	// Needless elections only delay an entry. A leader that is silent or resigns makes the followers time out rightly.
+	leaderStands, silentLeader, earlyElection, stepsDown,
+	// Replication that is merely wasteful still advances.
 	slowBackUp, sentAgain,
 }
 
@@ -273,7 +320,8 @@ var serviceRules = slices.Concat(
 	// A correct service may do these things too, so they count only for the operations in the failure. Equal IDs come
 	// first, because they make a correct server answer from its table of duplicates, without calling Start.
 	[]*rule{sameNumbers, notStarted, tokenErased},
-	// These rules only quote code, so any sentence beats them. A handler that loops keeps its client waiting.
+	// These rules only quote code, so any sentence beats them. A lock is taken by the client, whatever the server answers.
+	// A handler that loops keeps its client waiting.
 	[]*rule{lockTaken, answerSource, handlerLoops, clientWaits},
 )
 

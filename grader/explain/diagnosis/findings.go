@@ -149,3 +149,10 @@ func (found *Findings) Guard(analysis func()) {
 	}()
 	analysis()
 }
+
+// HasOnlyStack reports whether the program ended with a panic or an exit, and only the lines in its stack are known so
+// far. An exit counts, because log.Fatal is a common way to write an assertion.
+func HasOnlyStack(f *grader.Failure) bool {
+	stopped := f.Cause != nil && f.Cause.What.IsZero()
+	return stopped && (f.Property == string(check.NoPanic) || f.Property == string(check.NoExit))
+}

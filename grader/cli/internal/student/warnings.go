@@ -1,7 +1,7 @@
 package student
 
 // This file adds warnings to a result: data races and the findings of grade vet. Finding races takes additional runs,
-// so the student gets to see a failure first.
+// so a grading starts them in the background while it explains the failures, and shows a failure first.
 
 import (
 	"cmp"
