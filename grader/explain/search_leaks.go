@@ -38,6 +38,9 @@ const (
 	leakAttempts = 4
 	// drainRounds is the number of consecutive timeouts and failed RPCs that a goroutine may wait for.
 	drainRounds = 10
+	// leakFuel limits the loop iterations of all repetitions together. It keeps the search far from a batch's limit on
+	// CPU time, at which a passing submission would earn no points.
+	leakFuel = 40_000_000
 )
 
 // findLeak adds a remark to one of the passed runs of a service, if ever more goroutines wait at one line.
@@ -49,6 +52,7 @@ func findLeak(ctx context.Context, p *grader.Program, passed []*grader.TestResul
 	// The tests of a sharded lab run either its controller alone, or several groups. One sample of each kind is enough.
 	attempts := map[bool]int{}
 	code := tracer.Parse(p.Sources())
+	fuelLeft := new(int64(leakFuel))
 	for _, result := range passed {
 		// A test with a single client tends to end, or to inject a fault, after a few operations.
 		test, err := p.Lab().Test(result.Part, result.Name)
@@ -63,7 +67,8 @@ func findLeak(ctx context.Context, p *grader.Program, passed []*grader.TestResul
 			continue
 		}
 
-		switch c, isDecided := (leakSearch{program: p, code: code, test: test, run: run}).examine(ctx); {
+		s := leakSearch{program: p, code: code, test: test, run: run, fuelLeft: fuelLeft}
+		switch c, isDecided := s.examine(ctx); {
 		case c != nil:
 			run.Causes = append(run.Causes, *c)
 			return
@@ -81,6 +86,8 @@ type leakSearch struct {
 	code    *exectrace.Code
 	test    *script.Test
 	run     *grader.RunResult
+
+	fuelLeft *int64 // shared by all searches of a grading
 }
 
 // A waitSample describes the goroutines that nothing wakes up after some operations.
@@ -135,14 +142,16 @@ func (s leakSearch) describe(at *exectrace.Statement, early, late *waitSample) *
 	}
 }
 
-// sample repeats the run until the clients have completed some operations. It returns nil if the run ends earlier, or
-// if a fault comes first. After a fault, a correct server can have many requests that wait for a majority.
+// sample repeats the run until the clients have completed some operations. It returns nil if the run or the fuel
+// ends earlier, or if a fault comes first. After a fault, a correct server can have many requests that wait for a majority.
 func (s leakSearch) sample(ctx context.Context, operations int) (found *waitSample) {
 	nodes := map[int]*drainable{}
 	done := false
-	s.program.Rerun(ctx, grader.Rerun{
-		Test: s.test, Run: s.run, Done: func() bool { return done },
-		Wrap: func(servers sim.Factory, _ func() int64) sim.Factory {
+	var used func() int64
+	*s.fuelLeft -= s.program.Rerun(ctx, grader.Rerun{
+		Test: s.test, Run: s.run, Done: func() bool { return done || used() >= *s.fuelLeft },
+		Wrap: func(servers sim.Factory, fuel func() int64) sim.Factory {
+			used = fuel
 			return func(node, incarnation int, seed uint64) sim.Server {
 				nodes[node] = &drainable{Server: servers(node, incarnation, seed), calls: map[uint64]bool{}}
 				return nodes[node]
