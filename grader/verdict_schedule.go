@@ -229,12 +229,13 @@ func (s *schedule) firstError() error {
 	return nil
 }
 
-// followsFailure reports whether the run's test has already failed with an earlier seed.
+// followsFailure reports whether the run's test has already failed with an earlier seed. A latent mistake doesn't count,
+// because Progress.Failed then announces a later failure.
 func (s *schedule) followsFailure(run int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	earlier := s.outcomes[s.plan.tests[s.plan.runs[run].test].first:run]
-	return slices.ContainsFunc(earlier, func(o *Outcome) bool { return o != nil && o.hasViolation() })
+	return slices.ContainsFunc(earlier, func(o *Outcome) bool { return o != nil && s.plan.failsForCertain(o) })
 }
 
 // noteFailure records a failed run. It returns a result for Progress.Failed, or nil if the test already failed before.

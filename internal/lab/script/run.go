@@ -703,7 +703,10 @@ func (r *runner) finish() {
 		v.History = r.history.DoubledAppend()
 	}
 	if v := outcome.Violation; v != nil && len(v.History) > 0 {
-		v.JudgedID = slices.MaxFunc(v.History, func(a, b check.Operation) int { return cmp.Compare(a.Return, b.Return) }).ID
+		last := slices.MaxFunc(v.History, func(a, b check.Operation) int { return cmp.Compare(a.Return, b.Return) })
+		if last.Return >= 0 { // otherwise, no operation has returned
+			v.JudgedID = last.ID
+		}
 	}
 	outcome.Strikes = r.listTargetedFaults()
 	if v := outcome.Violation; v != nil && check.KindOf(v.Property) == check.Engine {
