@@ -175,7 +175,7 @@ type Explanation struct {
 	// or the failure that MIT's tester would report. It is absent if there are none.
 	KeyEvidence []i18n.Text `json:"keyEvidence,omitempty"`
 
-	// EvidenceWithLines repeats the items of Evidence that reveal a source line, so that package redact can
+	// EvidenceWithLines repeats the items of Evidence and of Hints that reveal a source line, so that package redact can
 	// remove them. It is absent if there are none.
 	EvidenceWithLines []i18n.Text `json:"evidenceWithLines,omitempty"`
 

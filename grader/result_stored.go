@@ -15,6 +15,7 @@ package grader
 import (
 	"bytes"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -133,7 +134,7 @@ func (f *Failure) upgrade() {
 
 	f.Activity = MarkIdleWaits(f.Activity)
 	f.derivePanicPlace()
-	for _, e := range f.Evidence {
+	for _, e := range slices.Concat(f.Evidence, f.Hints) {
 		if revealsLine(e) && !slices.Contains(f.EvidenceWithLines, e) {
 			f.EvidenceWithLines = append(f.EvidenceWithLines, e)
 		}
@@ -150,7 +151,7 @@ func (f *Failure) derivePanicPlace() {
 
 	l := c.Lines[0]
 	isAboutPanic := c.Is(CauseStop) || c.What.IsZero() // as opposed to an earlier step that led to it
-	if isAboutPanic && l.Place() == f.Code {
+	if isAboutPanic && l.Place() == f.Code && !noStatement.MatchString(l.Text) {
 		c.Place = &Place{
 			File: l.File, Line: l.Line, Function: l.Function, Verb: Panics, Label: i18n.New("panics", "发生 panic"),
 			Server: c.Server, Time: c.Time,
@@ -158,10 +159,15 @@ func (f *Failure) derivePanicPlace() {
 	}
 }
 
-// revealsLine recognizes an item of Failure.Evidence that names a source line, in a result without EvidenceWithLines.
-// The prefixes are the old wording, so they must not change when the messages are reworded.
-func revealsLine(evidence i18n.Text) bool {
-	return strings.HasPrefix(evidence.En, "grade held a goroutine") || strings.HasPrefix(evidence.En, "grade vet, ")
+// noStatement matches the lines of a stack trace that can't panic themselves. A deferred call fails at a closing brace or
+// a return, and the stack overflows at a function's first line.
+var noStatement = regexp.MustCompile(`^\s*(\}|func\b|return[\w\s,]*(//|$))`)
+
+// revealsLine recognizes evidence or a hint that names a source line, in a result whose EvidenceWithLines lacks it. The
+// prefixes are the old wording, so they must not change when the messages are reworded.
+func revealsLine(text i18n.Text) bool {
+	prefixes := []string{"grade held a goroutine", "grade vet, ", "See the handler of ", "See the code that calls "}
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(text.En, prefix) })
 }
 
 // wrongStepTitle identifies a cause of the kind "wrong" in a result without kinds. It is the old wording, so it must

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/check"
 )
 
 // A stored result may have neither the kinds of waits nor their marks. A page would then show every ordinary wait.
@@ -54,6 +55,23 @@ func TestAStoredCauseGetsTheCurrentHeadingOfItsKind(t *testing.T) {
 		err := json.Unmarshal([]byte(`{"kind": "`+kind+`", "title": {"en": "First wrong step"}}`), &c)
 		if err != nil || c.Title.En != want {
 			t.Errorf("kind %q: got %q, %v", kind, c.Title.En, err)
+		}
+	}
+}
+
+func TestAStoredPanicIsMarkedOnlyAtAStatementThatCanPanic(t *testing.T) {
+	for text, want := range map[string]bool{
+		"x := log[i]": true, "return log[i]": true, "}": false, "return": false, "return a, b // done": false,
+		"func (rf *Raft) deep() {": false,
+	} {
+		cause := &grader.Cause{Kind: grader.CauseStop, Lines: []grader.CauseLine{{File: "a.go", Line: 1, Text: text}}}
+		test := grader.TestResult{Failure: &grader.Failure{
+			Violation: grader.Violation{Property: string(check.NoPanic)}, Facts: grader.Facts{Code: "a.go:1"},
+			Explanation: grader.Explanation{Cause: cause},
+		}}
+		test.Upgrade()
+		if got := cause.Place != nil; got != want {
+			t.Errorf("%q: has a place is %t, want %t", text, got, want)
 		}
 	}
 }

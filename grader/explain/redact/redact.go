@@ -49,9 +49,9 @@ func failureWithoutLines(original *grader.Failure) *grader.Failure {
 		f.Steps[i].Built = ""
 		f.Steps[i].Changes = ""
 	}
-	f.Evidence = slices.DeleteFunc(slices.Clone(f.Evidence), func(e i18n.Text) bool {
-		return slices.Contains(f.EvidenceWithLines, e)
-	})
+	hasLine := func(text i18n.Text) bool { return slices.Contains(f.EvidenceWithLines, text) }
+	f.Evidence = slices.DeleteFunc(slices.Clone(f.Evidence), hasLine)
+	f.Hints = slices.DeleteFunc(slices.Clone(f.Hints), hasLine)
 	f.EvidenceWithLines = nil
 	f.Withheld = slices.Clone(f.Withheld)
 	for i := range f.Withheld {
