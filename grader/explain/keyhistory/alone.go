@@ -18,7 +18,8 @@ var getError = regexp.MustCompile(`", \d+, ([^"]*)$`)
 // key before, or a Get returns an error that says nothing about the key.
 func (r *run) isWrongAlone() bool {
 	o := r.failed
-	if r.failure.Property != check.Linearizability || !o.hasKey || o.end < 0 || len(r.failure.Operations) > 1 {
+	isJudgedAlone := r.failure.Property == check.Linearizability && len(r.failure.Operations) <= 1
+	if !isJudgedAlone || !o.hasKey || !o.hasReturned() {
 		return false
 	}
 	if m := getError.FindStringSubmatch(o.result); m != nil && m[1] != "OK" && m[1] != "ErrNoKey" {

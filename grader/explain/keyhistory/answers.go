@@ -16,10 +16,13 @@ func (r *row) moves(value string) bool {
 	return r.tries != nil && (carries(r.call.request, value) || carries(r.call.reply, value))
 }
 
-// hasWritten reports whether o is a write that has certainly succeeded.
+// hasWritten reports whether o is a write that has certainly succeeded. o may be nil.
 func (o *operation) hasWritten() bool {
-	return o.isWrite && o.end >= 0 && o.method() != "TestAndSet" && !strings.Contains(o.result, "Err")
+	// A TestAndSet returns without an error even if it has changed nothing.
+	return o.hasReturned() && o.isWrite && o.method() != "TestAndSet" && !o.hasError()
 }
+
+func (o *operation) hasError() bool { return strings.Contains(o.result, "Err") }
 
 // findLostWrite returns a write whose value the failing Get lacks, although no other write can have replaced it, or nil.
 // It prefers a write that the failure names. There is none if the test's script has rejected the Get.
@@ -50,28 +53,28 @@ func (s *scope) findLostWrite() *operation {
 // findSource returns the change behind the failing operation's result, or nil. That is the change that removed the lost
 // write, or else the last one before the answer.
 func (b *builder) findSource() *row {
-	if b.failed == nil || b.onlyWaits(b.failed) || b.isSharded() || b.lastAnswer(b.failed) == nil {
+	answer := b.lastAnswer(b.failed)
+	if answer == nil || b.onlyWaits(b.failed) || b.isSharded() {
 		return nil
 	}
-
-	answer := b.lastAnswer(b.failed)
 	removal := b.lastRowBefore(answer.answered, func(r *row) bool { return b.lost != nil && r.removes(b.lost.value) })
 	return cmp.Or(removal, b.lastChangeIn(answer.request.Peer, answer.answered))
 }
 
 // removes reports whether a row shows a change after which its server no longer has a value.
 func (r *row) removes(value string) bool {
-	return r.change != nil && r.change.versions[0].previous.holds(value) && !r.change.last().state.holds(value)
+	return r.change != nil && r.change.held(value) && !r.change.holds(value)
+}
+
+// everHolds reports whether any server ever has a value. It looks at versions, because a row may stand for a batch of
+// writes, and shows only the last one.
+func (s *scope) everHolds(value string) bool {
+	return slices.ContainsFunc(slices.Concat(s.versions...), func(v *version) bool { return v.state.holds(value) })
 }
 
 // findUnstoredWrite finds a write of the failure that succeeded, but left no trace where other writes did.
 func (b *builder) findUnstoredWrite() *finding {
-	versions := slices.Concat(b.versions...) // a row may stand for a batch of writes, and shows only the last one
-	r := b.lastRow(func(r *row) bool {
-		o := r.operation
-		stores := func(v *version) bool { return v.state.holds(o.value) }
-		return o != nil && o.hasWritten() && !slices.ContainsFunc(versions, stores)
-	})
+	r := b.lastRow(func(r *row) bool { return r.operation.hasWritten() && !b.everHolds(r.operation.value) })
 	if r == nil || b.writes() == nil {
 		return nil
 	}
@@ -102,7 +105,7 @@ func (b *builder) findMissingValue() *finding {
 	// `writes` lacks a write that gives the key a value that it has had before.
 	mayReplace := func(o *operation) bool {
 		inTime := o.writesTo(b.key) && o.begin < answer.at && o.runsAfter(write.at)
-		succeedsLater := o != b.failed && o.begin > write.at && !strings.Contains(o.result, "Err")
+		succeedsLater := o != b.failed && o.begin > write.at && !o.hasError()
 		return inTime && (succeedsLater || o.value == "" || slices.Contains(now.texts(), o.value))
 	}
 	if slices.ContainsFunc(b.operations, mayReplace) {
@@ -142,7 +145,8 @@ func (b *builder) findBrokenMove(holder, end *row) *finding {
 	}
 	gain := b.lastShardChangeIn(to, end.at)
 	arrives := func(r *row) bool {
-		return (r == gain || r.at > holder.at) && b.groupNumber(r.change.group) == to && r.change.last().state.holds(value)
+		isInTime := r == gain || r.at > holder.at
+		return isInTime && b.changesGroup(r, to) && r.change.holds(value)
 	}
 	if from == to || slices.ContainsFunc(b.changes, arrives) {
 		return nil
@@ -191,8 +195,7 @@ func (b *builder) quoteBehindGet(f *finding) {
 // findUnseenWrite returns the row of the lost write if no traced state ever has its value. It returns nil if the server
 // that answered the Get has merely not got the write from Raft yet.
 func (b *builder) findUnseenWrite(get *call) *row {
-	stores := func(v *version) bool { return v.state.holds(b.lost.value) }
-	if b.lost == nil || slices.ContainsFunc(slices.Concat(b.versions...), stores) || b.describeNoDelivery(get) != nil {
+	if b.lost == nil || b.everHolds(b.lost.value) || b.describeNoDelivery(get) != nil {
 		return nil
 	}
 	return b.lastRow(func(r *row) bool { return r.operation == b.lost && b.isAnswered(r.call) })
@@ -210,7 +213,7 @@ func (b *builder) findAcknowledgment(write *call) []int {
 // findLastCondition returns the last condition that the handler of a request evaluated before its reply.
 func (r *run) findLastCondition(c *call) []int {
 	ran := r.statementsBetween(r.Marks[c.answered].Goroutine, c.arrived, c.answered)
-	return validPositions(r.find(ran, func(s *statement) bool { return decides(s) && !isBookkeeping(s) }))
+	return validPositions(r.find(ran, decidesForService))
 }
 
 // isSuspectGet reports whether there is evidence against the code that answered a Get: it bypassed the log, the key
@@ -232,7 +235,7 @@ func (b *builder) isSuspectGet(get *call) bool {
 // isInOtherGroup reports whether another group than the one that answers a Get was the last to get a value for the key.
 func (b *builder) isInOtherGroup(get *call) bool {
 	last := b.lastChange(get.answered, func(c *change) bool {
-		return c.stored() != "" && !c.versions[0].previous.holds(c.stored())
+		return c.stored() != "" && !c.held(c.stored())
 	})
 	return last != nil && last.change.group != b.groupOf(get.request.Peer)
 }

@@ -55,10 +55,14 @@ func (c *change) repeats(other *change) bool {
 
 func (c *change) last() *version { return c.versions[len(c.versions)-1] }
 
+// held and holds report whether the server has a value before the change, and after it.
+func (c *change) held(value string) bool  { return c.versions[0].previous.holds(value) }
+func (c *change) holds(value string) bool { return c.last().state.holds(value) }
+
 // stored returns the longest text that the change stores under the key, or "".
 func (c *change) stored() (text string) {
 	for _, v := range sorted(c.delta) {
-		if now := c.delta[v][1]; v.ofKey && now != nil && len(now.Text) > len(text) {
+		if now := c.delta[v][1]; len(v.keyText(now)) > len(text) {
 			text = now.Text
 		}
 	}
@@ -148,8 +152,8 @@ func (b *builder) addChanges() {
 // frequent to list, so it adds only the last restart of the server that gave the failing operation its answer.
 func (b *builder) addRestarts() {
 	answerer := -1
-	if b.failed != nil && b.lastAnswer(b.failed) != nil {
-		answerer = b.lastAnswer(b.failed).request.Peer
+	if answer := b.lastAnswer(b.failed); answer != nil {
+		answerer = answer.request.Peer
 	}
 
 	for server, lives := range b.lives {
@@ -160,10 +164,11 @@ func (b *builder) addRestarts() {
 		for i, l := range lives {
 			restart := &row{at: l.begin, node: server, who: b.nameOf(server), isRestart: true}
 			switch {
-			case i > 0 && b.countRunning(server, l.begin) == majority:
+			case i == 0: // the first start is no restart
+			case b.countRunning(server, l.begin) == majority:
 				restart.what = i18n.New("restarts: a majority of its servers runs again", "重启：多数服务器恢复运行")
 				b.add(restart)
-			case i > 0 && i == len(lives)-1 && server == answerer:
+			case i == len(lives)-1 && server == answerer:
 				restart.what = i18n.Sprintf("server %d restarts", "服务器 %d 重启", server)
 				b.add(restart)
 			}

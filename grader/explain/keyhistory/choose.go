@@ -32,7 +32,7 @@ func (b *builder) failedRow() *row {
 		return own
 	}
 	return cmp.Or(
-		b.lastRow(func(r *row) bool { return r.operation != nil && r.operation.end >= 0 }),
+		b.lastRow(func(r *row) bool { return r.operation.hasReturned() }),
 		b.lastRow(func(r *row) bool { return r.operation != nil }))
 }
 
@@ -121,11 +121,11 @@ func (b *builder) keepRelevantRows(f *finding) {
 // findRequestFor returns the request behind a change, if the server is handling just one that can have caused it.
 func (b *builder) findRequestFor(r *row) (only *call) {
 	for _, c := range b.calls {
-		if c.request.Peer != r.node || !happensBy(c.arrived, r.at) || c.answered < r.at {
+		if c.arrived < 0 || !c.isHandledAt(r.node, r.at) {
 			continue
 		}
 		o := c.operation
-		writes := o != nil && o.writesTo(b.key) && strings.HasSuffix(r.change.stored(), o.value)
+		writes := o.writesTo(b.key) && strings.HasSuffix(r.change.stored(), o.value)
 		if writes || (b.isMove(c) && b.concernsShard(c)) {
 			if only != nil {
 				return nil
@@ -140,7 +140,7 @@ func (b *builder) findRequestFor(r *row) (only *call) {
 func (b *builder) involvedGroups() map[int]bool {
 	involved := map[int]bool{}
 	for _, r := range b.rows {
-		if c := r.change; c != nil && (!c.onlyConfig() || b.changesOwner(c)) {
+		if c := r.change; c != nil && b.touchesShard(c) {
 			involved[c.group] = true
 		} else if r.call != nil {
 			involved[b.groupOf(r.call.request.Peer)] = true
@@ -149,11 +149,14 @@ func (b *builder) involvedGroups() map[int]bool {
 	return involved
 }
 
+// touchesShard reports whether a change does more than take a configuration in which the group's part stays the same.
+func (b *builder) touchesShard(c *change) bool { return !c.onlyConfig() || b.changesOwner(c) }
+
 // changesOwner reports whether a group gains or loses the shard in its configuration.
 func (b *builder) changesOwner(c *change) bool {
 	for v, values := range c.delta {
 		for _, owner := range values {
-			if v.ofConfig && !v.isConfigNumber() && owner != nil && int(owner.Number) == b.groupNumber(c.group) {
+			if v.isOwner() && hasNumber(owner, b.groupNumber(c.group)) {
 				return true
 			}
 		}
@@ -233,8 +236,8 @@ func (c *change) configNumber() *variable {
 func (b *builder) isPlainStep(r *row) bool {
 	c := r.change
 	values := c.delta[c.configNumber()]
-	isNext := values[0] != nil && values[1] != nil && values[1].Number == values[0].Number+1
-	return isNext && c.onlyConfig() && !b.changesOwner(c) && !r.essential
+	isNext := values[0] != nil && hasNumber(values[1], int(values[0].Number)+1)
+	return isNext && !b.touchesShard(c) && !r.essential
 }
 
 // choose returns the essential rows, and fills them up to n with the rows before the focus, and then those after it.
@@ -273,7 +276,7 @@ func (b *builder) format(f *finding) (rows []grader.KeyRow) {
 			b.formatFocus(&out, f)
 		} else if r == b.source {
 			b.addCode(&out, r.code, r.call)
-		} else if r.operation != nil && r.operation.end >= 0 {
+		} else if r.operation.hasReturned() {
 			out.Details = nil // the reply would repeat the result
 		} else if len(r.code) > 0 {
 			out.Lines = []grader.KeyLine{b.lineAt(r.code[0])}

@@ -183,7 +183,7 @@ func (s *scope) findStep(at int, controller string) []int {
 
 // firstStatementOf returns a statement of the method that the test called for an operation, or nil.
 func (r *run) firstStatementOf(o *operation) *statement {
-	for at := o.begin; at < len(r.Marks) && (o.end < 0 || at < o.end); at++ {
+	for at := o.begin; at < len(r.Marks) && o.runsAfter(at); at++ {
 		if s := r.Statement(at); s != nil && r.nodeAt(at) == o.node && s.Function.Name.Name == o.method() {
 			return s
 		}
@@ -194,25 +194,26 @@ func (r *run) firstStatementOf(o *operation) *statement {
 // findCode returns the statements that explain a row: its write, or the decisions of the nodes involved.
 func (b *builder) findCode(r *row) []int {
 	c := r.call
+	isStuck, isAnswered := b.isStuck(r.tries), b.isAnswered(c)
 	switch {
 	case r.change != nil:
 		writes := b.findWrites(r.change)
 		return slices.Concat(writes, r.code, b.findGuard(r.change.turn, writes))
-	case b.isStuck(r.tries) && b.isAnswered(c) && b.isBehindSender(c):
+	case isStuck && isAnswered && b.isBehindSender(c):
 		// A group is right to refuse a request from a configuration that it hasn't reached. It should get there, though.
 		return b.findPolling(c.request.Peer)
-	case b.isStuck(r.tries) && b.isAnswered(c):
+	case isStuck && isAnswered:
 		// The answer may be right. The mistake is then in the sender's reaction to it.
 		return append(b.findDecision(c), b.findReaction(r.tries)...)
-	case r.tries != nil && b.isAnswered(c):
+	case r.tries != nil && isAnswered:
 		return b.findDecision(c)
-	case b.isStuck(r.tries) && c.operation != nil && !b.isSenderSuspect(r.tries):
-		return nil
+	case isStuck && c.operation != nil && !b.isSenderSuspect(r.tries):
+		return nil // without an answer, the controller is right to go on asking
 	case r.tries != nil && c.operation != nil:
 		return append(r.code, b.findClientDecisions(c.operation, r.at, c.sent)...)
 	case r.code != nil || r.operation == nil || b.onlyWaits(r.operation):
 		return r.code
-	case b.isAnswered(c):
+	case isAnswered:
 		return b.findDecision(c)
 	}
 	return b.findClientDecisions(r.operation, r.operation.begin, r.at)
@@ -227,7 +228,7 @@ func (s *scope) findGuard(t *turn, writes []int) []int {
 
 func (s *scope) testsState(st *statement) bool {
 	ofReceiver := func(o operand) bool { return o.ofReceiver }
-	return decides(st) && !isBookkeeping(st) && slices.ContainsFunc(s.operandsOf(st), ofReceiver)
+	return decidesForService(st) && slices.ContainsFunc(s.operandsOf(st), ofReceiver)
 }
 
 func isBookkeeping(s *statement) bool {
@@ -266,10 +267,11 @@ func (r *run) findReaction(tries []*call) []int {
 		for i, at := range slices.Backward(ran) {
 			// An earlier Call is the one that has just returned, as in "if end.Call(...) && reply.OK".
 			s := r.Statement(at)
-			if s.Call("Sleep") != nil || is[*ast.GoStmt](s) || (i == 0 && s.Call("Call") != nil) {
+			sendsAgain := is[*ast.GoStmt](s) || (i == 0 && s.Call("Call") != nil)
+			if sendsAgain || s.Call("Sleep") != nil {
 				break
 			}
-			if decides(s) && !isBookkeeping(s) {
+			if decidesForService(s) {
 				last = max(last, at)
 			}
 		}
@@ -319,6 +321,9 @@ func decides(s *statement) bool {
 	return (s.Tests || is[*ast.SwitchStmt](s)) && !is[*ast.ForStmt](s)
 }
 
+// decidesForService is like decides, but leaves out the bookkeeping for Raft.
+func decidesForService(s *statement) bool { return decides(s) && !isBookkeeping(s) }
+
 func (s *scope) usesScope(st *statement) bool {
 	return slices.ContainsFunc(s.operandsOf(st), func(o operand) bool {
 		return o.ofReceiver && slices.Contains(s.fields, o.fields[0])
@@ -351,8 +356,8 @@ func (s *scope) findClientDecisions(o *operation, from, to int) (lines []int) {
 	}
 
 	files := []string{s.fileOf(first)}
-	for _, c := range slices.Backward(o.calls) {
-		if ran := s.statementsBefore(c.sent, 1); s.storesKeys(c.request.Peer) && len(ran) > 0 && from <= c.sent && c.sent < to {
+	for _, c := range slices.Backward(s.requestsOf(o)) {
+		if ran := s.statementsBefore(c.sent, 1); len(ran) > 0 && (span{from, to - 1}).has(c.sent) {
 			files = slices.Compact(append(files, s.fileOf(s.Statement(ran[0]))))
 			break
 		}
@@ -360,7 +365,8 @@ func (s *scope) findClientDecisions(o *operation, from, to int) (lines []int) {
 
 	for _, file := range files {
 		branches := func(st *statement) bool {
-			return st.Tests && !is[*ast.ReturnStmt](st) && s.fileOf(st) == file && st.Function.Name.Name != "Query"
+			isOwnCode := s.fileOf(st) == file && st.Function.Name.Name != "Query"
+			return isOwnCode && st.Tests && !is[*ast.ReturnStmt](st)
 		}
 		// A retry has two paths: one handles the reply, and one decides from the clerk's state whom to ask next.
 		prepares := func(st *statement) bool { return branches(st) && st.Calls == nil && s.testsState(st) }

@@ -83,8 +83,8 @@ func (r *run) findDefinition(use *ast.Ident, s *statement) (ast.Expr, *statement
 func (s *scope) valuesFor(st *statement, whole *exectrace.Value, in input) map[string]*exectrace.Value {
 	request, c := maps.Clone(in.scalars), in.call
 	shard := exectrace.Step{Kind: exectrace.Index, Name: strconv.Itoa(s.shard)}
-	if c != nil && s.isMove(c) && !slices.Contains(s.shardsIn(c), s.shard) && s.shardsIn(c) != nil {
-		shard.Name = strconv.Itoa(s.shardsIn(c)[0])
+	if moved := s.shardsMovedBy(c); moved != nil && !slices.Contains(moved, s.shard) {
+		shard.Name = strconv.Itoa(moved[0]) // the statement handles a request about another shard
 	}
 	operands := slices.DeleteFunc(s.operandsOf(st), func(o operand) bool { return !o.ofReceiver || o.ofResult })
 
@@ -149,7 +149,7 @@ type input struct {
 // inputAt returns the input of the statement at a position. c is the request that a row is about, or nil.
 func (s *scope) inputAt(at int, c *call) input {
 	scalars := map[string]string{}
-	if c != nil && c.request.Peer == s.nodeAt(at) && c.arrived <= at && at <= c.answered {
+	if c.isHandledAt(s.nodeAt(at), at) {
 		for _, f := range s.fieldsIn(c.request) {
 			scalars[f.Name] = f.Value.Text
 		}
@@ -185,7 +185,8 @@ func (r *run) wholeStateAt(node, at int) *exectrace.Value {
 func (s *scope) describeOperands(at int, c *call) (parts []i18n.Text) {
 	// A condition that decodes or encodes only checks for an error, and the values would read as its reason.
 	st := s.Statement(at)
-	if !decides(st) || !s.storesKeys(s.nodeAt(at)) || decodes(st) || encodes(st) {
+	checksError := decodes(st) || encodes(st)
+	if !decides(st) || checksError || !s.storesKeys(s.nodeAt(at)) {
 		return nil
 	}
 	for outer := st.Parent; outer != nil; outer = outer.Parent {
@@ -200,7 +201,9 @@ func (s *scope) describeOperands(at int, c *call) (parts []i18n.Text) {
 		field := o.fields[len(o.fields)-1]
 		value := s.constants.NameOf(field, in.scalars[field])
 		part := i18n.Sprintf("%v %s=%s", "%v %s=%s", in.owner, field, value)
-		if !o.ofReceiver && value != "" && field != "Key" && len(value) <= maxNumber && !slices.Contains(parts, part) {
+		// The title names the key already, and a long number is a random ID.
+		isInformative := value != "" && field != "Key" && len(value) <= maxNumber
+		if !o.ofReceiver && isInformative && !slices.Contains(parts, part) {
 			parts = append(parts, part)
 		}
 	}

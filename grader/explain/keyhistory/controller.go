@@ -16,13 +16,13 @@ import (
 // describeController returns the history for a test of the controller, or nil if the judged operation is unknown.
 func (s *scope) describeController() *grader.KeyHistory {
 	judged := s.failed
-	if judged == nil || judged.end < 0 || s.Full {
+	if !judged.hasReturned() || s.Full {
 		return nil
 	}
 
 	changes := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool {
 		isChange := o.changesConfig() || o.method() == "Move"
-		return !isChange || o.end < 0 || o.end > judged.end
+		return !isChange || o.runsAfter(judged.end)
 	})
 	slices.SortFunc(changes, func(x, y *operation) int { return x.end - y.end })
 	changes = changes[max(0, len(changes)-focusedRows):]
@@ -119,7 +119,7 @@ func (s *scope) findConfigWrite(d *delivery) (write int, number int64) {
 
 	end := s.BlockEnd(ran[0])
 	for _, st := range s.states {
-		if st.Server != d.Server || st.At < d.At || st.At > end {
+		if st.Server != d.Server || !(span{d.At, end}).has(st.At) {
 			continue
 		}
 		exectrace.Compare(st.Previous, st.Value, func(p exectrace.Path, _, after *exectrace.Value) bool {

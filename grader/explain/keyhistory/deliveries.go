@@ -21,12 +21,11 @@ func (r *run) deliveryFor(c *call) *delivery {
 		return nil
 	}
 	for _, start := range slices.Backward(r.Log.Starts) {
-		if start.At < c.arrived || start.At > c.answered || r.Marks[start.At].Goroutine != r.Marks[c.answered].Goroutine {
+		if !c.handling().has(start.At) || !r.inSameGoroutine(start.At, c.answered) {
 			continue
 		}
-		for _, d := range r.Log.Deliveries {
-			isInTime := d.Server == c.request.Peer && start.At < d.At && d.At < c.answered
-			if isInTime && delivers(d, start) {
+		for d := range r.deliveriesTo(c.request.Peer, between(start.At, c.answered)) {
+			if delivers(d, start) {
 				return d
 			}
 		}
@@ -155,21 +154,22 @@ func (s *scope) findFinalDecision(d *delivery, at int) []int {
 	return s.findLastDecision(s.statementsAfter(applied, at))
 }
 
-// isIn reports whether a delivered command has the key and the value of the write o.
+// isIn reports whether a delivered command has the key and the value of the write o. A short value could be there by
+// chance, and so doesn't count.
 func (o *operation) isIn(d *delivery) bool {
 	var hasKey, hasValue bool
 	d.Command.EachScalar(func(v *exectrace.Value) {
 		hasKey = hasKey || strings.Contains(v.Text, o.key)
 		hasValue = hasValue || strings.Contains(v.Text, o.value)
 	})
-	return o.isWrite && len(o.value) >= minValueLength && hasKey && hasValue
+	return o.isWrite && isRecognizable(o.value) && hasKey && hasValue
 }
 
 // isNeverDelivered reports whether Raft has delivered the write o to no server. As proof that the trace would show such
 // a delivery, it requires the delivery of another write to the same key.
 func (r *run) isNeverDelivered(o *operation) bool {
 	isDelivered := func(w *operation) bool { return w.key == o.key && slices.ContainsFunc(r.Log.Deliveries, w.isIn) }
-	isTraceable := len(o.value) >= minValueLength && !slices.ContainsFunc(r.Log.Deliveries, isUnreadable)
+	isTraceable := isRecognizable(o.value) && !slices.ContainsFunc(r.Log.Deliveries, isUnreadable)
 	return isTraceable && !isDelivered(o) && slices.ContainsFunc(r.operations, isDelivered)
 }
 
@@ -179,9 +179,11 @@ func isUnreadable(d *delivery) bool { return d.Command == nil && d.Snapshot == "
 // deliveriesOfLost returns the deliveries of b.lost to the server that answers c, from its start until that answer.
 func (b *builder) deliveriesOfLost(c *call) []*delivery {
 	life := b.lifeAt(c.request.Peer, c.answered)
-	return slices.DeleteFunc(slices.Clone(b.Log.Deliveries), func(d *delivery) bool {
-		return life == nil || d.Server != c.request.Peer || d.At < life.begin || d.At > c.answered || !b.lost.isIn(d)
-	})
+	if life == nil {
+		return nil
+	}
+	all := slices.Collect(b.deliveriesTo(c.request.Peer, span{life.begin, c.answered}))
+	return slices.DeleteFunc(all, func(d *delivery) bool { return !b.lost.isIn(d) })
 }
 
 // describeNoDelivery returns a sentence if the server that answers c has not got the lost write, or else nothing.
@@ -189,9 +191,10 @@ func (b *builder) describeNoDelivery(c *call) []i18n.Text {
 	if b.lost == nil || !slices.ContainsFunc(b.Log.Deliveries, b.lost.isIn) || len(b.deliveriesOfLost(c)) > 0 {
 		return nil
 	}
-	mayBeLost := func(d *delivery) bool { return d.Server == c.request.Peer && isUnreadable(d) }
-	if slices.ContainsFunc(b.Log.Deliveries, mayBeLost) {
-		return nil
+	for d := range b.deliveriesTo(c.request.Peer, onward(0)) {
+		if isUnreadable(d) {
+			return nil // it may be the lost write
+		}
 	}
 	return []i18n.Text{i18n.Sprintf("since its start, Raft has not delivered %s to it", "它启动以来，Raft 还没有向它交付 %s",
 		shorten(b.lost.text, maxCall))}
@@ -220,7 +223,7 @@ func (b *builder) findDroppedWrite() *finding {
 	}
 	life := b.lifeAt(server, d.At)
 	explainsLoss := func(v *version) bool {
-		isOwn := v.server == server && life.begin <= v.at && v.at <= answer.answered
+		isOwn := v.server == server && span{life.begin, answer.answered}.has(v.at)
 		return (isOwn || b.groupOf(v.server) != b.groupOf(server)) && v.state.holds(b.lost.value)
 	}
 	code := b.findFinalDecision(d, answer.answered)

@@ -58,9 +58,8 @@ func (r *run) inSameGoroutine(earlier, at int) bool {
 func (c *restoreChecker) findRestoreEnd(r *restore) int {
 	life, data := c.lifeAt(r.server, r.begin), string(c.Record(r.snapshot.at).More)
 	end := c.findBootRestore(r)
-	for _, d := range c.Log.Deliveries {
+	for d := range c.deliveriesTo(r.server, life.span()) {
 		switch {
-		case d.Server != r.server || d.At < life.begin || d.At >= life.end:
 		case d.At < end:
 			return -1
 		case d.Snapshot == data && d.Done >= r.begin:
@@ -79,10 +78,12 @@ func (c *restoreChecker) findRestoreEnd(r *restore) int {
 
 // isAhead reports whether a server has got later entries before the delivery of a snapshot.
 func (r *run) isAhead(snapshot *exectrace.Delivery) bool {
-	return slices.ContainsFunc(r.Log.Deliveries, func(d *exectrace.Delivery) bool {
-		sameReceiver := d.Server == snapshot.Server && d.Goroutine == snapshot.Goroutine
-		return sameReceiver && d.At < snapshot.At && d.Index > snapshot.Index
-	})
+	for d := range r.deliveriesTo(snapshot.Server, span{0, snapshot.At - 1}) {
+		if d.Goroutine == snapshot.Goroutine && d.Index > snapshot.Index {
+			return true
+		}
+	}
+	return false
 }
 
 // encodedFields returns the names of the server's fields that the function at a position, or its caller, encodes as
@@ -182,7 +183,11 @@ func (c *restoreChecker) concernsFailure(p exectrace.Path) bool {
 	for i, step := range p {
 		isKey := step.Kind == exectrace.Key && slices.ContainsFunc(c.operations, func(o *operation) bool { return o.key == step.Name })
 		isClientID := step.Kind == exectrace.Index && len(step.Name) > maxNumber
-		if isKey || (stalled && isClientID) || (!stalled && c.isOtherShard(p[:i+1])) {
+		isUnrelated := c.isOtherShard(p[:i+1])
+		if stalled {
+			isUnrelated = isClientID
+		}
+		if isKey || isUnrelated {
 			return false
 		}
 	}

@@ -42,7 +42,8 @@ func (b *builder) findRivalMove() *finding {
 		if first == nil && s.accepted {
 			winners[s.config.Num] = s
 		}
-		if o == nil || first == nil || previous == nil || s.owner == first.owner {
+		isContested := first != nil && s.owner != first.owner
+		if !isContested || o == nil || previous == nil {
 			continue
 		}
 
@@ -90,16 +91,16 @@ func (b *builder) findEarlyPublication() *finding {
 	for i := 1; i < len(published); i++ {
 		old, s := published[i-1], published[i]
 		arrives := b.lastRow(func(r *row) bool {
-			inOwner := r.change != nil && b.groupNumber(r.change.group) == s.owner
-			return r.at > old.row.at && (inOwner || b.reaches(r, s.owner))
+			return r.at > old.row.at && (b.changesGroup(r, s.owner) || b.reaches(r, s.owner))
 		})
 		o := s.row.call.operation
-		mustMove := s.config.Num == old.config.Num+1 && old.owner != s.owner && old.owner != 0 && s.owner != 0
+		hasOwners := old.owner != 0 && s.owner != 0 // the group 0 stands for none
+		mustMove := hasOwners && old.owner != s.owner && s.config.Num == old.config.Num+1
 		if !mustMove || arrives != nil || o == nil {
 			continue
 		}
 
-		last := b.lastRow(func(r *row) bool { return r.tries != nil && r.call.operation == o && r.at < s.row.at })
+		last := b.lastRowBefore(s.row.at, func(r *row) bool { return r.isMoveBy(o) })
 		from, to := o.begin, s.row.call.sent
 		if last != nil { // the controller left the shard between that request and its next one
 			from, to = last.call.sent, b.nextRequest(last.call)
@@ -117,9 +118,10 @@ func (b *builder) findEarlyPublication() *finding {
 func (b *builder) findUnfinishedChange() *finding {
 	published := b.published()
 	r := b.lastRow(func(r *row) bool {
-		return r.operation != nil && r.operation.changesConfig() && (r.operation.end >= 0 || b.failed.end < 0)
+		// A controller that is still running may yet end a stall, but it can't undo a wrong result.
+		return r.operation.changesConfig() && (r.operation.hasReturned() || !b.failed.hasReturned())
 	})
-	if r == nil || r.operation.end < 0 || published == nil {
+	if r == nil || !r.operation.hasReturned() || published == nil {
 		return nil
 	}
 
@@ -129,7 +131,7 @@ func (b *builder) findUnfinishedChange() *finding {
 	}
 	begun := b.lastRow(func(other *row) bool {
 		isNewer := func(s *storedConfig) bool { return s.row == other && s.config.Num > current.config.Num }
-		return current.row.at < other.at && other.at < r.at && slices.ContainsFunc(b.stores, isNewer)
+		return between(current.row.at, r.at).has(other.at) && slices.ContainsFunc(b.stores, isNewer)
 	})
 	if begun == nil && (b.failed.hasKey || current.row.at > r.operation.begin) {
 		return nil
@@ -148,8 +150,8 @@ func (b *builder) findStuckRequest() *finding {
 
 	c, server := r.call, r.call.request.Peer
 	if slices.ContainsFunc(b.calls, func(later *call) bool {
-		repeats := later.sent > c.sent && later.asksLike(c)
-		return repeats && b.groupOf(later.request.Peer) == b.groupOf(server) && later.byLeader && b.isAnswered(later)
+		repeats := later.sent > c.sent && later.asksLike(c) && b.groupOf(later.request.Peer) == b.groupOf(server)
+		return repeats && b.isAnsweredByLeader(later)
 	}) {
 		return nil // the answer changes just before the trace ends
 	}
@@ -161,7 +163,7 @@ func (b *builder) findStuckRequest() *finding {
 	}
 	st := b.stateAt(server, len(b.Marks))
 	for _, v := range sorted(st) {
-		if v.ofKey && st[v].Text != "" && b.concernsShard(c) {
+		if v.keyText(st[v]) != "" && b.concernsShard(c) {
 			r.details = []i18n.Text{i18n.Sprintf("server %d still has %s", "服务器 %d 仍然有 %s", server, v.name)}
 		}
 	}
@@ -180,9 +182,7 @@ func (b *builder) findRefusal() *finding {
 	}
 	owner := config.OwnerOf(b.shard)
 	r := b.rowOf(o)
-	recent := slices.DeleteFunc(slices.Clone(o.calls), func(c *call) bool {
-		return !b.storesKeys(c.request.Peer) || b.End-c.request.T > patience
-	})
+	recent := slices.DeleteFunc(b.requestsOf(o), func(c *call) bool { return b.End-c.request.T > patience })
 	toOwner := func(c *call) bool { return b.groupNumber(b.groupOf(c.request.Peer)) == owner }
 	given := i18n.Sprintf("Configuration %d gives shard %d to group %d", "配置 %d 把分片 %d 分给组 %d", config.Num, b.shard, owner)
 
@@ -212,7 +212,8 @@ func (b *builder) quoteBehindRefusal(f *finding, config *shards.Config) {
 	server := refusal.call.request.Peer
 	lastOfShard := b.lastShardChangeIn(b.groupNumber(b.groupOf(server)), len(b.Marks))
 	takesNumber := func(v *variable, _, after *exectrace.Value) bool {
-		return b.layout.Since2025 && !v.ofKey && after != nil && after.Kind == exectrace.Number && int(after.Number) == config.Num
+		isShardNumber := !v.ofKey && after.Is(exectrace.Number) // and not the key's version
+		return b.layout.Since2025 && isShardNumber && hasNumber(after, config.Num)
 	}
 
 	switch last := b.lastChangeIn(server, refusal.at); {
@@ -222,7 +223,7 @@ func (b *builder) quoteBehindRefusal(f *finding, config *shards.Config) {
 		refusal.code = b.findDecision(refusal.call) // the shard is still in the state in which the group served it
 	case lastOfShard != nil && (lastOfShard.change.stored() != "" || lastOfShard.change.has(takesNumber)):
 		b.source = lastOfShard // the shard has arrived, but isn't served
-	case !b.layout.Since2025 && !b.hasConfig(server, config.Num):
+	case !b.layout.Since2025 && !hasNumber(b.finalConfigNumber(server), config.Num):
 		refusal.code = b.findPolling(server)
 	}
 }
@@ -230,11 +231,6 @@ func (b *builder) quoteBehindRefusal(f *finding, config *shards.Config) {
 // finalConfigNumber returns the number of a server's configuration at the end, or nil if it is unknown.
 func (s *scope) finalConfigNumber(server int) *exectrace.Value {
 	return s.stateAt(server, len(s.Marks))[s.variables[s.config+".Num"]]
-}
-
-func (s *scope) hasConfig(server, number int) bool {
-	v := s.finalConfigNumber(server)
-	return v != nil && int(v.Number) == number
 }
 
 // isBehindSender reports whether a request between two groups goes to the one with the older configuration.

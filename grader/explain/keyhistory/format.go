@@ -71,7 +71,7 @@ func (r *run) nameOf(node int) i18n.Text {
 
 // actorName is like nameOf, but knows that a client is a controller during an operation without a key. o may be nil.
 func (r *run) actorName(node int, o *operation) i18n.Text {
-	if r.groupOf(node) < 0 && (o == nil || !o.hasKey) {
+	if r.groupOf(node) < 0 && !o.isAboutKey() {
 		return i18n.Sprintf("controller %d", "控制器 %d", node-r.failure.Servers)
 	}
 	return r.nameOf(node)

@@ -87,7 +87,7 @@ func (b *builder) placeOfChange(f finding) *place.Place {
 
 // canCause reports whether a mistake at the given position can have caused the failure.
 func (r *run) canCause(kind MistakeKind, at int) bool {
-	if o := r.failed; o != nil && o.end >= 0 && o.end < at {
+	if r.failed.returnsBefore(at) {
 		return false // the trace goes on after the wrong answer
 	}
 
@@ -106,7 +106,8 @@ func (b *builder) findRepeatedAppend() (*finding, *Mistake) {
 		for _, v := range sorted(r.change.delta) {
 			before, after := r.change.versions[0].previous.textOf(v), r.change.last().state.textOf(v)
 			added, grows := strings.CutPrefix(after, before)
-			if !v.ofKey || !grows || len(added) < minValueLength || !strings.Contains(before, added) {
+			repeatsText := grows && isRecognizable(added) && strings.Contains(before, added)
+			if !v.ofKey || !repeatsText {
 				continue
 			}
 			// Other writes could produce the same text.
@@ -121,7 +122,7 @@ func (b *builder) findRepeatedAppend() (*finding, *Mistake) {
 }
 
 func (b *builder) describeRepetition(r *row, v *variable, o *operation) (*finding, *Mistake) {
-	first := b.changes[slices.IndexFunc(b.changes, func(r *row) bool { return r.change.last().state.holds(o.value) })]
+	first := b.changes[slices.IndexFunc(b.changes, func(r *row) bool { return r.change.holds(o.value) })]
 	move := b.lastRowBefore(r.at, func(m *row) bool { return m.moves(o.value) })
 	f := &finding{AppliedTwice, r, i18n.Sprintf("%v appends %s once, but server %d adds it to the value a second time.",
 		"%v 只追加了一次 %s，但服务器 %d 第二次把它加到了值里。", b.nameOf(o.node), quote(o.value), r.node), []*row{first, move}}
@@ -175,8 +176,8 @@ func (b *builder) findLoneChanges() (findings []finding) {
 	replicated := map[*variable]bool{}
 	for _, r := range b.changes {
 		for v, values := range r.change.delta {
-			if now := values[1]; r.change.turn.ofApplier && v.ofKey && now != nil && !replicated[v] {
-				replicated[v] = b.countWriters(now.Text, strings.HasSuffix) > 0 && !b.isUnread(v)
+			if now := v.keyText(values[1]); now != "" && r.change.turn.ofApplier && !replicated[v] {
+				replicated[v] = b.countWriters(now, strings.HasSuffix) > 0 && !b.isUnread(v)
 			}
 		}
 	}
@@ -185,7 +186,7 @@ func (b *builder) findLoneChanges() (findings []finding) {
 		c := r.change
 		// To drop a value, or to copy one that the server has, may be the upkeep of a cache.
 		bypassesLog := func(v *variable, _, after *exectrace.Value) bool {
-			return replicated[v] && !isZero(after) && !c.versions[0].previous.holds(after.Text)
+			return replicated[v] && !isZero(after) && !c.held(after.Text)
 		}
 		if !c.turn.ofApplier && c.has(bypassesLog) && b.staysAlone(r) {
 			findings = append(findings, finding{kind: OneReplica, row: r, reason: i18n.Sprintf(
@@ -268,8 +269,10 @@ func (b *builder) findOlderConfigs() (findings []finding) {
 // minValueLength is the length from which a value can be recognized in a message.
 const minValueLength = 3
 
+func isRecognizable(value string) bool { return len(value) >= minValueLength }
+
 func carries(message *sim.Record, value string) bool {
-	return message != nil && len(value) >= minValueLength && bytes.Contains(message.Data, []byte(value))
+	return message != nil && isRecognizable(value) && bytes.Contains(message.Data, []byte(value))
 }
 
 // writes returns the rows in which a client's operation gives the key a value that it never had before.
@@ -278,7 +281,7 @@ func (b *builder) writes() (rows []*row) {
 	for _, r := range b.changes {
 		text := r.change.stored()
 		writes := func(o *operation) bool {
-			return o.key == b.key && o.value != "" && strings.HasSuffix(text, o.value) && !b.isReplay(r, o)
+			return o.writesTextTo(b.key) && strings.HasSuffix(text, o.value) && !b.isReplay(r, o)
 		}
 		if !seen[text] && slices.ContainsFunc(b.operations, writes) {
 			rows = append(rows, r)
@@ -292,13 +295,13 @@ func (b *builder) writes() (rows []*row) {
 // operation, the server is only catching up with the log.
 func (b *builder) isReplay(r *row, o *operation) bool {
 	life := b.lifeAt(r.node, r.at)
-	return life != nil && o.end >= 0 && o.end < life.begin
+	return life != nil && o.returnsBefore(life.begin)
 }
 
 // countWriters returns the number of operations that write a value to the key for which match(text, value) is true.
 func (b *builder) countWriters(text string, match func(text, value string) bool) (n int) {
 	for _, o := range b.operations {
-		if o.key == b.key && o.value != "" && match(text, o.value) {
+		if o.writesTextTo(b.key) && match(text, o.value) {
 			n++
 		}
 	}
@@ -383,11 +386,11 @@ func (b *builder) findLostValue() []finding {
 			clear(holders)
 			wrongEarlier = ownedByOthers(b.stores, b.groupNumber(r.change.group), r.at)
 		}
-		if len(value) < minValueLength {
+		if !isRecognizable(value) {
 			continue
 		}
 
-		if r.change.last().state.holds(value) {
+		if r.change.holds(value) {
 			holders[r.change.group] = true
 			loss = nil
 		} else if holders[r.change.group] {
@@ -399,6 +402,7 @@ func (b *builder) findLostValue() []finding {
 			wrongEarlier = true
 		}
 	}
+	// The trace doesn't show every copy, so the value is lost only if none can be hidden.
 	if loss == nil || !b.mayHaveCaused(loss) || b.mayKeepUnseen(loss.change) || b.keepsElsewhere(loss.change, value) {
 		return nil
 	}
@@ -443,7 +447,8 @@ func (b *builder) mayKeepUnseen(c *change) bool {
 	return b.find(b.statementsBetween(c.turn.goroutine, c.turn.begin, c.turn.end), func(s *statement) bool {
 		// Package rsm passes on the result of every DoOp, and knows nothing about shards.
 		inRSM := first != nil && first.Call("DoOp") != nil && b.fileOf(s) == b.fileOf(first)
-		return !inRSM && (s.Sends() || is[*ast.GoStmt](s) || s.Call("Store", "LoadOrStore") != nil)
+		handsOver := s.Sends() || is[*ast.GoStmt](s) || s.Call("Store", "LoadOrStore") != nil
+		return handsOver && !inRSM
 	}) >= 0
 }
 
@@ -482,7 +487,7 @@ func (s *scope) hasCopy(v *exectrace.Value, value string, inTable bool) bool {
 // a local variable or in a log entry for a moment, and the run may end just then for another reason.
 func (b *builder) mayHaveCaused(loss *row) bool {
 	o := b.failed
-	if o == nil || !o.hasKey {
+	if !o.isAboutKey() {
 		return false
 	}
 	return o.end > loss.at || (o.end < 0 && b.End-b.Time(loss.at) > 2*sim.Second)

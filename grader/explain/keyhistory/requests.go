@@ -55,7 +55,8 @@ func (r *run) addCall(c *call) {
 	if c.operation != nil {
 		c.operation.calls = append(c.operation.calls, c)
 	}
-	if r.layout == nil && c.reply != nil && r.isSharded() && r.groupOf(c.request.Peer) == 0 {
+	asksController := r.isSharded() && r.groupOf(c.request.Peer) == 0
+	if r.layout == nil && asksController && c.reply != nil {
 		r.layout = r.configIn(c.reply)
 	}
 }
@@ -110,12 +111,20 @@ func every(calls []*call, ok func(*call) bool) bool {
 
 // isMove reports whether a request to a group comes from another group or from a controller, and not from a clerk.
 func (r *run) isMove(c *call) bool {
-	return r.groupOf(c.request.Peer) > 0 && (c.operation == nil || !c.operation.hasKey)
+	return r.groupOf(c.request.Peer) > 0 && !c.operation.isAboutKey()
 }
 
 // shardsIn returns the numbers of the shards that a request names.
 func (r *run) shardsIn(c *call) []int {
 	return shards.Inspect(c.request.Data, r.failure.Decode(c.request.Data)).Shards
+}
+
+// shardsMovedBy is like shardsIn, but returns nil unless the request belongs to a move. c may be nil.
+func (r *run) shardsMovedBy(c *call) []int {
+	if c == nil || !r.isMove(c) {
+		return nil
+	}
+	return r.shardsIn(c)
 }
 
 func (r *run) isSuspect(o *operation) bool {
@@ -134,6 +143,9 @@ func (s *scope) isAnswered(c *call) bool {
 	}
 	return c.byLeader || s.groupSize() == 1 || !s.isEmpty(c.reply)
 }
+
+// isAnsweredByLeader is like isAnswered, but the server must also have considered itself the leader.
+func (s *scope) isAnsweredByLeader(c *call) bool { return c.byLeader && s.isAnswered(c) }
 
 // A series is a request of a move, with all its repetitions that got the same reply.
 type series struct {
@@ -176,8 +188,9 @@ func (b *builder) addRequests() {
 			// It is normal to try a few servers before the leader answers.
 			s.calls = slices.DeleteFunc(s.calls, func(c *call) bool { return c.sent < lastAnswer[s.request] })
 		}
+		isStray := s.reply == "" && len(s.calls) < manyTimes && lastAnswer[s.request] > 0 // a few tries after the answer
 		switch {
-		case len(s.calls) == 0 || (s.reply == "" && len(s.calls) < manyTimes && lastAnswer[s.request] > 0):
+		case len(s.calls) == 0 || isStray:
 		case b.concernsShard(s.calls[0]):
 			b.add(b.seriesRow(s))
 		case elsewhere == nil && b.isStuck(s.calls) && s.reply != "":
@@ -325,36 +338,46 @@ func (b *builder) newStoredConfig(c *call) *storedConfig {
 
 // addOperations adds rows for the operations that show the failure, and for the controllers.
 func (b *builder) addOperations() {
+	hasControllers := b.isSharded() && b.layout.Since2025
 	for _, o := range b.operations {
+		showsFailure := o == b.failed || o == b.lost || b.isSuspect(o)
 		switch {
-		case o.hasKey && (o == b.failed || o == b.lost || b.isSuspect(o)):
+		case o.hasKey && showsFailure:
 			b.add(b.operationRow(o))
-		case b.isSharded() && b.layout.Since2025 && (o.changesConfig() || (o == b.failed && o.end < 0)):
+		case hasControllers && (o.changesConfig() || b.isStuckOperation(o)):
 			b.add(b.controllerRow(o))
 		}
 	}
 }
 
+// isStuckOperation reports whether the run fails because o never returns.
+func (r *run) isStuckOperation(o *operation) bool { return o == r.failed && !o.hasReturned() }
+
 // lastAnswer returns the RPC that decided an operation's result. For a stuck operation, it returns the last RPC that
-// was answered, preferably by a leader. The result may be nil.
+// was answered, preferably by a leader. Both o and the result may be nil.
 func (s *scope) lastAnswer(o *operation) (last *call) {
+	if o == nil {
+		return nil
+	}
+
 	rank := func(c *call) int {
 		switch {
 		case o.end >= 0:
 			return 0
 		case s.End-c.request.T > patience:
 			return -1
-		case c.byLeader && s.isAnswered(c):
+		case s.isAnsweredByLeader(c):
 			return 2
 		case s.isAnswered(c):
 			return 1
 		}
 		return 0
 	}
-	for _, c := range o.calls {
+	best := 0
+	for _, c := range s.requestsOf(o) {
 		inTime := c.returned >= 0 && o.runsAfter(c.returned)
-		if inTime && s.storesKeys(c.request.Peer) && rank(c) >= 0 && (last == nil || rank(c) >= rank(last)) {
-			last = c
+		if inTime && rank(c) >= best {
+			last, best = c, rank(c)
 		}
 	}
 	return last
@@ -364,7 +387,7 @@ func (b *builder) operationRow(o *operation) *row {
 	r := &row{at: o.end, node: o.node, who: b.nameOf(o.node), operation: o, call: b.lastAnswer(o)}
 	r.what = i18n.Sprintf("%s returns %s", "%s 返回 %s", shorten(o.text, maxCall), shorten(o.result, maxCall))
 	switch {
-	case o.end < 0 && o == b.failed:
+	case b.isStuckOperation(o):
 		r.at = len(b.Marks) - 1
 		r.what = i18n.Sprintf("%s has been waiting since %s", "%s 从 %s 起一直在等待",
 			shorten(o.text, maxCall), seconds(b.Time(o.begin)))
@@ -383,9 +406,8 @@ func (b *builder) operationRow(o *operation) *row {
 func (s *scope) describeTries(o *operation, answer *call) (details []i18n.Text) {
 	var unanswered []*call
 	equalReplies := 0
-	for _, c := range o.calls {
+	for _, c := range s.requestsOf(o) {
 		switch {
-		case !s.storesKeys(c.request.Peer):
 		case c.returned < 0:
 			unanswered = append(unanswered, c)
 		case answer != nil && c.getsReplyOf(answer):

@@ -109,7 +109,7 @@ func (c *restoreChecker) findSnapshots() {
 		}
 
 		made := &snapshot{server: server, at: at, states: []state{c.stateAt(server, at)}}
-		if t := c.entryAt(server, at); t == nil || t.goroutine != c.Marks[at].Goroutine {
+		if !c.isInTurnOf(c.entryAt(server, at), at) {
 			made.states = nil
 			for _, v := range c.versionsIn(server, c.lifeAt(server, at).begin, at) {
 				made.states = append(made.states, v.state)
@@ -202,6 +202,7 @@ func (c *restoreChecker) differences(then, now state, at int) (list []*variable)
 	for v, saved := range c.saved {
 		same := equal(then[v], now[v]) || (isZero(then[v]) && isZero(now[v]))
 		lacksKey := v.ofKey && now[v] == nil
+		// A difference is an error only if the snapshot had to keep the variable.
 		if saved && !same && !(lacksKey && c.mayDropKey(then, now, at)) {
 			list = append(list, v)
 		}
@@ -250,7 +251,7 @@ func (c *restoreChecker) findRestoringCode(r *restore) (from, to int, ok bool) {
 	}
 	for _, t := range c.entries[r.server] {
 		// With CondInstallSnapshot, Raft saves the snapshot in the middle of the turn that restores it.
-		endsInPeriod := r.begin <= t.end && t.end < r.end
+		endsInPeriod := span{r.begin, r.end - 1}.has(t.end)
 		if t.restores() && t.finished && endsInPeriod {
 			return t.begin, t.end, true
 		}
@@ -265,7 +266,8 @@ func (c *restoreChecker) goesOnWithout(r *restore) bool {
 	return slices.ContainsFunc(c.entries[r.server], func(t *turn) bool {
 		now := c.Time(t.begin)
 		delivered := now > c.Time(r.begin)+maxDelivery && !c.WasFrozen(r.server, now-maxDelivery, now)
-		inTime := r.begin < t.begin && t.end < r.end && (r.atBoot || delivered)
+		inPeriod := r.begin < t.begin && t.end < r.end
+		inTime := inPeriod && (r.atBoot || delivered)
 		appliesCommand := t.hasCommand && t.finished
 		return inTime && appliesCommand && c.Last(r.server, r.begin, t.end, decodes) < 0
 	})
@@ -342,7 +344,7 @@ func (b *builder) findSnapshotCode(server, to int, wrongFields []string) []int {
 		end = first[0].at
 	}
 	for _, t := range b.entries[server] {
-		if t.restores() && from < t.end && t.end <= to {
+		if t.restores() && (span{from + 1, to}).has(t.end) {
 			from, end = t.begin, t.end
 		}
 	}

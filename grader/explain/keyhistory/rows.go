@@ -34,7 +34,7 @@ func (b *builder) lastChangeIn(server, at int) *row {
 
 // lastShardChangeIn is like lastChangeIn for the group with the given ID, but skips changes of only the configuration.
 func (b *builder) lastShardChangeIn(id, at int) *row {
-	return b.lastChange(at, func(c *change) bool { return b.groupNumber(c.group) == id && !c.onlyConfig() })
+	return b.lastRowBefore(at, func(r *row) bool { return b.changesGroup(r, id) && !r.change.onlyConfig() })
 }
 
 // rowOf returns the row for the end of an operation, or nil.
@@ -49,3 +49,11 @@ func (b *builder) goesTo(r *row, id int) bool {
 
 // reaches is like goesTo, but the group must also have answered the request.
 func (b *builder) reaches(r *row, id int) bool { return b.goesTo(r, id) && b.isAnswered(r.call) }
+
+// changesGroup reports whether a row shows a change in the group with the given ID.
+func (b *builder) changesGroup(r *row, id int) bool {
+	return r.change != nil && b.groupNumber(r.change.group) == id
+}
+
+// isMoveBy reports whether a row shows a request of a move, which the controller's operation o has sent.
+func (r *row) isMoveBy(o *operation) bool { return r.tries != nil && r.call.operation == o }

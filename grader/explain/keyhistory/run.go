@@ -53,18 +53,32 @@ type operation struct {
 
 func (o *operation) method() string { return strings.Split(o.text, "(")[0] }
 
-// writesTo reports whether o tries to write a value under the key.
-func (o *operation) writesTo(key string) bool { return o.isWrite && o.key == key }
+// isAboutKey reports whether o is a clerk's operation, and not a controller's. o may be nil.
+func (o *operation) isAboutKey() bool { return o != nil && o.hasKey }
+
+// writesTo reports whether o tries to write a value under the key. o may be nil.
+func (o *operation) writesTo(key string) bool { return o != nil && o.isWrite && o.key == key }
+
+// writesTextTo is like writesTo, but the value must not be empty, because every text contains the empty one.
+func (o *operation) writesTextTo(key string) bool { return o.key == key && o.value != "" }
+
+// hasReturned reports whether o ends within the trace. o may be nil.
+func (o *operation) hasReturned() bool { return o != nil && o.end >= 0 }
+
+// returnsBefore reports whether o ends before a position. o may be nil.
+func (o *operation) returnsBefore(at int) bool { return o.hasReturned() && o.end < at }
 
 // isFinishedGet reports whether o is a Get that has returned. o may be nil.
-func (o *operation) isFinishedGet() bool { return o != nil && o.method() == "Get" && o.end >= 0 }
+func (o *operation) isFinishedGet() bool { return o.hasReturned() && o.method() == "Get" }
 
 // runsAfter reports whether o has not returned by a position.
 func (o *operation) runsAfter(at int) bool { return o.end < 0 || o.end > at }
 
 // changesConfig reports whether o is a controller's work, and not a Query or one of the test's own helpers.
+// o may be nil.
 func (o *operation) changesConfig() bool {
-	return slices.Contains([]string{"ChangeConfigTo", "InitController", "Join", "Leave", "Recover"}, o.method())
+	methods := []string{"ChangeConfigTo", "InitController", "Join", "Leave", "Recover"}
+	return o != nil && slices.Contains(methods, o.method())
 }
 
 // A call is one RPC. Its positions are -1 for events that never happened.
@@ -149,15 +163,12 @@ func (r *run) storesKeys(node int) bool {
 	return r.groupOf(node) > 0 || (r.groupOf(node) == 0 && !r.isSharded())
 }
 
-// happensBy reports whether an event happens at or before the position `at`. The event -1 never happens.
-func happensBy(event, at int) bool { return 0 <= event && event <= at }
-
 func (r *run) nodeAt(at int) int { return int(r.Marks[at].Server) }
 
 // lifeAt returns the life of a server at a position, or nil if the server is down.
 func (r *run) lifeAt(server, at int) *life {
 	for _, l := range r.lives[server] {
-		if l.begin <= at && at < l.end {
+		if l.span().has(at) {
 			return l
 		}
 	}
@@ -188,7 +199,8 @@ func (r *run) newestConfig() (newest *shards.Config) {
 // isQuery reports whether a request asks for the configuration on behalf of a group, a clerk or the test.
 func (r *run) isQuery(c *call) bool {
 	o := c.operation
-	return r.groupOf(c.request.Peer) == 0 && (o == nil || o.hasKey || o.method() == "Query")
+	onlyReads := o == nil || o.hasKey || o.method() == "Query" // the other operations are those of a controller
+	return r.groupOf(c.request.Peer) == 0 && onlyReads
 }
 
 func (r *run) newOperation(q *exectrace.Request) *operation {
@@ -316,7 +328,7 @@ func (r *run) indexTurns() {
 			}
 
 		case exectrace.Wrote:
-			if last := latest[server]; t == nil && last != nil && last.goroutine == m.Goroutine && r.Time(last.end) == r.Time(at) {
+			if last := latest[server]; t == nil && r.continues(last, at) {
 				t = last
 			} else if t == nil {
 				t = &turn{goroutine: m.Goroutine, begin: at}
@@ -325,4 +337,14 @@ func (r *run) indexTurns() {
 			r.turnOf[at], latest[server] = t, t
 		}
 	}
+}
+
+// isInTurnOf reports whether the event at a position happens in the goroutine of t. t may be nil.
+func (r *run) isInTurnOf(t *turn, at int) bool {
+	return t != nil && t.goroutine == r.Marks[at].Goroutine
+}
+
+// continues reports whether the goroutine of t goes on at a position, without any time having passed. t may be nil.
+func (r *run) continues(t *turn, at int) bool {
+	return r.isInTurnOf(t, at) && r.Time(t.end) == r.Time(at)
 }

@@ -158,7 +158,7 @@ func (r *run) findLeftover() (largest *leftover) {
 // could match by chance. Several keys may have the same value, so a key in the path has the last word.
 func (o *operation) isStoredIn(p exectrace.Path, v *exectrace.Value) bool {
 	otherKey := func(s exectrace.Step) bool { return s.Kind == exectrace.Key && s.Name != o.key }
-	hasValue := v != nil && len(o.value) >= minValueLength && strings.Contains(v.Text, o.value)
+	hasValue := v != nil && isRecognizable(o.value) && strings.Contains(v.Text, o.value)
 	return hasValue && !slices.ContainsFunc(p, otherKey)
 }
 
@@ -167,7 +167,7 @@ func (b *builder) describeLeftover() *finding {
 	l, config := b.leftover, b.newestConfig()
 	change := b.lastChangeIn(l.server, len(b.Marks))
 	r := b.lastRow(func(r *row) bool {
-		return r == change || (b.goesTo(r, b.groupNumber(b.groupOf(l.server))) && b.isAnswered(r.call))
+		return r == change || b.reaches(r, b.groupNumber(b.groupOf(l.server)))
 	})
 	if r == nil {
 		return nil

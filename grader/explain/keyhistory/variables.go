@@ -123,7 +123,7 @@ func (r *run) failedKey() (key string, ok bool) {
 func (s *scope) followLastMove() {
 	for _, calls := range [][]*call{s.calls, s.failed.calls} {
 		for _, c := range slices.Backward(calls) {
-			if named := s.shardsIn(c); s.isMove(c) && len(named) > 0 {
+			if named := s.shardsMovedBy(c); len(named) > 0 {
 				s.shard = named[0]
 				break
 			}
@@ -433,11 +433,28 @@ func fieldsOf(p exectrace.Path) (fields []string) {
 
 // equal reports whether two values of a variable are the same. Either may be nil, which equals only nil.
 func equal(a, b *exectrace.Value) bool {
-	return a == b || (a != nil && b != nil && a.Kind == b.Kind && a.Number == b.Number && a.Text == b.Text)
+	if a == nil || b == nil {
+		return a == b
+	}
+	return a.Kind == b.Kind && a.Number == b.Number && a.Text == b.Text
 }
 
 // isZero reports whether v is absent, or has nothing that an encoder would have to save.
 func isZero(v *exectrace.Value) bool { return v == nil || (v.Number == 0 && v.Text == "") }
+
+// hasNumber reports whether v is present, and has the number n.
+func hasNumber(v *exectrace.Value, n int) bool { return v != nil && int(v.Number) == n }
+
+// keyText returns the text of v's value if v belongs to the key, and otherwise "". The value may be nil.
+func (v *variable) keyText(value *exectrace.Value) string {
+	if !v.ofKey || value == nil {
+		return ""
+	}
+	return value.Text
+}
+
+// isOwner reports whether v is the shard's owner in the current configuration.
+func (v *variable) isOwner() bool { return v.ofConfig && !v.isConfigNumber() }
 
 // isConfigNumber reports whether v is the number of the current configuration.
 func (v *variable) isConfigNumber() bool { return v.ofConfig && v.path.LastField() == "Num" }
@@ -458,7 +475,7 @@ func compareNames(a, b *variable) int {
 // texts returns the texts that the state holds under the key, apart from empty ones.
 func (st state) texts() (texts []string) {
 	for _, v := range sorted(st) {
-		if v.ofKey && st[v].Text != "" {
+		if v.keyText(st[v]) != "" {
 			texts = append(texts, st[v].Text)
 		}
 	}

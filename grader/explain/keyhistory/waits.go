@@ -240,9 +240,7 @@ func (b *builder) findRepeatedAnswer() *finding {
 
 // skipsRaft reports whether a server answered c without any call of Start, in a trace that records such calls.
 func (r *run) skipsRaft(c *call) bool {
-	startsMeanwhile := func(s *exectrace.Start) bool {
-		return r.nodeAt(s.At) == c.request.Peer && c.arrived <= s.At && s.At <= c.answered
-	}
+	startsMeanwhile := func(s *exectrace.Start) bool { return c.isHandledAt(r.nodeAt(s.At), s.At) }
 	return len(r.Log.Starts) > 0 && !slices.ContainsFunc(r.Log.Starts, startsMeanwhile)
 }
 
@@ -362,10 +360,7 @@ func (s *scope) describeStages(o *operation) i18n.Text {
 // server has certainly got nothing for the command's index, not even as a part of a snapshot.
 func (r *run) followStart(start *exectrace.Start) (d *delivery, isUndelivered bool) {
 	isUndelivered = start.Returned && len(r.Log.Deliveries) > 0 // without any, the trace may not see applyCh
-	for _, d := range r.Log.Deliveries {
-		if d.Server != r.nodeAt(start.At) || d.At < start.At {
-			continue
-		}
+	for d := range r.deliveriesTo(r.nodeAt(start.At), onward(start.At)) {
 		if delivers(d, start) {
 			return d, false
 		}
