@@ -28,8 +28,6 @@ import (
 
 // Labels for the lines of a cause (Line.Role). A line gets one only if it is certain, and most lines get none.
 var (
-	roleCondition = i18n.Text{} // the label of a condition, which is empty
-
 	roleLast  = i18n.New("a goroutine's last recorded line", "某个 goroutine 最后被记录的一行")
 	roleWaits = i18n.New("waits here at the end", "最后在这里等待") // only if a stack trace proves the wait
 )

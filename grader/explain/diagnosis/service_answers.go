@@ -14,7 +14,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/place"
-	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -47,8 +46,9 @@ var foreignResult = &rule{
 		wakes := func() *place.Place { return place.SendsOnChannel(r.Trace, a.wakeup) }
 		// The grader sees a new role only at the end of the step, which may be after the answer.
 		deposed := a.deposed >= 0 && r.Time(a.deposed) <= r.Time(a.answered)
+		deliversOthers := last != nil && last.At > a.start
 		switch {
-		case a.early && deposed && last != nil && last.At > a.start:
+		case a.early && deposed && deliversOthers:
 			return r.newFinding(a.answered, i18n.Sprintf(
 				"Server %d stops being the leader while %s waits, and then %[2]s still returns a result. Raft has delivered other entries, but not its command.",
 				"%[2]s 等待期间，服务器 %[1]d 不再是领导者，之后 %[2]s 却仍然返回了结果。Raft 交付了其他条目，但没有交付它的命令。",
@@ -120,7 +120,7 @@ func (r *serviceRun) reportsSuccess(p *proposal) bool {
 	}
 	// A command without the operation may be a no-op, for which the handler need not wait.
 	o := c.operation
-	return o == nil || (c.isAccepted() && !o.isLockOp() && p.carries(o))
+	return o == nil || (c.isAccepted() && p.isFor(o))
 }
 
 // checkAnswer returns nil if the answer of p's handler may rest on its command, or on a copy of it.
@@ -181,13 +181,15 @@ func (r *serviceRun) copiesOf(p *proposal) []*proposal {
 func (r *serviceRun) knowsEntriesFor(p *proposal) bool {
 	return r.entries != nil && !slices.ContainsFunc(r.entries, func(e *logEntry) bool {
 		at := e.deliveries[0].At
-		return e.group == r.groupOf(p.server) && p.start < at && at < p.answered && e.content != "" && r.proposed[e.content] == nil
+		arrivesMeanwhile := e.group == r.groupOf(p.server) && p.start < at && at < p.answered
+		isUnknown := e.content != "" && r.proposed[e.content] == nil
+		return arrivesMeanwhile && isUnknown
 	})
 }
 
 // canCauseFailure reports whether a false answer concerns what went wrong in the run.
 func (r *serviceRun) canCauseFailure(a *falseAnswer) bool {
-	stalled := r.symptom.Property == check.ClientProgress
+	stalled := r.symptom.isStall()
 	c := r.answers[a.answered]
 	if c == nil {
 		return !stalled
@@ -195,9 +197,10 @@ func (r *serviceRun) canCauseFailure(a *falseAnswer) bool {
 
 	key, hasKey := r.failedKey()
 	if o := c.operation; o != nil {
-		damagesKey := o.key == key && o.name != "Get" && (a.lost || a.foreign != nil)
+		damagesKey := o.writesTo(key) && (a.lost || a.foreign != nil)
+		concernsFailure := !hasKey || damagesKey || slices.Contains(r.suspects, o)
 		// A server can't tell two operations apart if the clerks give them the same ID.
-		return !stalled && (!hasKey || damagesKey || slices.Contains(r.suspects, o)) && r.findTwin(o) == nil
+		return !stalled && concernsFailure && r.findTwin(o) == nil
 	}
 
 	// The request is from another group, or changes the configuration. Its sender may learn the outcome in another
@@ -205,7 +208,8 @@ func (r *serviceRun) canCauseFailure(a *falseAnswer) bool {
 	isOver := !a.byLeader || a.deposed >= 0
 	readsOnly := strings.HasSuffix(c.Name, ".Query") || strings.HasSuffix(c.Name, ".Get")
 	askedAgain := slices.ContainsFunc(r.tries, func(t *try) bool { return t.Sent > a.answered && r.repeats(c, t) })
-	if !a.lost || !isOver || readsOnly || c.Returned < 0 || askedAgain {
+	isLostForGood := a.lost && isOver && !askedAgain
+	if !isLostForGood || readsOnly || c.Returned < 0 {
 		return false
 	}
 
@@ -234,7 +238,8 @@ func (r *serviceRun) findWaitEnd(p *proposal) int {
 // in the code that makes the reply.
 func (r *serviceRun) ignoresRefusal(a *falseAnswer) bool {
 	refuses := func(s *statement) bool {
-		return s != nil && (is[*ast.SendStmt](s) || is[*ast.ReturnStmt](s)) && slices.ContainsFunc(s.Names, func(name string) bool {
+		passesOn := s != nil && (is[*ast.SendStmt](s) || is[*ast.ReturnStmt](s))
+		return passesOn && slices.ContainsFunc(s.Names, func(name string) bool {
 			return strings.Contains(name, "Err") && refusalName.MatchString(name)
 		})
 	}
@@ -249,7 +254,8 @@ func (r *serviceRun) showHandover(a *falseAnswer) []Line {
 		accepts := r.findInGoroutine(a.answered, func(s *statement) bool {
 			// A comparison of IDs reads a field of the result. A mere test for an error doesn't identify the entry.
 			readsID := slices.ContainsFunc(s.Names, func(name string) bool { return name[0] == '.' && !errorName.MatchString(name) })
-			return s.Tests && readsID && !s.Uses("OK") && s.Function == r.Statement(a.start).Function
+			comparesID := s.Tests && readsID && !s.Uses("OK")
+			return comparesID && s.Function == r.Statement(a.start).Function
 		})
 		if accepts > a.wakeup {
 			return append(r.showAction(accepts), wakes...)
@@ -280,5 +286,6 @@ func (r *serviceRun) showWaitEnd(end int) []Line {
 // isReplyWrite reports whether s stores something through the second parameter of its function.
 func isReplyWrite(s *statement) bool {
 	parameters := s.Function.Type.Params.List
-	return len(parameters) == 2 && len(parameters[1].Names) == 1 && s.Stores() && slices.Contains(s.Names, parameters[1].Names[0].Name)
+	hasReply := len(parameters) == 2 && len(parameters[1].Names) == 1
+	return hasReply && s.Stores() && slices.Contains(s.Names, parameters[1].Names[0].Name)
 }

@@ -53,7 +53,7 @@ var commandsDiffer = &rule{
 		for _, d := range r.findRedeliveries() {
 			// The service itself can change a map or a slice in the log, for example by reusing the buffer of a batch.
 			inOwnField := slices.ContainsFunc(d.differences, func(x exectrace.Difference) bool {
-				return !slices.ContainsFunc(x.Path, func(s exectrace.Step) bool { return s.Kind == exectrace.Index || s.Kind == exectrace.Key })
+				return !slices.ContainsFunc(x.Path, exectrace.Step.IsEntry)
 			})
 			if r.isOtherProposal(d) && inOwnField && !r.symptom.OnReference {
 				return r.newFinding(d.At, i18n.Sprintf(
@@ -75,7 +75,7 @@ var entryShared = &rule{
 			"each map in a command, also a nested one, before you store it in your state.",
 		"给 map 赋值并不会复制它。命令会留在 Raft 的日志里，之后还会被保存和发送。把命令中的 map（包括嵌套的）存入状态之前，要先复制。"),
 	checkService: func(r serviceContext) *finding {
-		if r.hasOtherWrongStep() || r.symptom.Property == check.ClientProgress {
+		if r.hasOtherWrongStep() || r.symptom.isStall() {
 			return nil
 		}
 		states := r.States()
@@ -120,7 +120,7 @@ func (r *serviceRun) findHarmfulChange(d redelivery) (path exectrace.Path) {
 // mapAround returns the innermost map in v that a path leads through, or nil.
 func mapAround(v *exectrace.Value, path exectrace.Path) *exectrace.Value {
 	for n := len(path) - 1; n >= 0; n-- {
-		if part := v.At(path[:n]); part != nil && part.Kind == exectrace.Map {
+		if part := v.At(path[:n]); part.Is(exectrace.Map) {
 			return part
 		}
 	}
@@ -176,7 +176,8 @@ var applierStops = &rule{
 	checkService: func(r serviceContext) *finding {
 		for server := range r.symptom.Servers {
 			d := r.lastDelivery(server, len(r.Marks))
-			if d == nil || d.Done >= 0 || !r.needsApplier(server) || !r.runsSince(server, d.At) {
+			neverFinishes := d != nil && d.Done < 0
+			if !neverFinishes || !r.needsApplier(server) || !r.runsSince(server, d.At) {
 				continue
 			}
 			last := r.findLatest(d.At, len(r.Marks)-1)
@@ -205,18 +206,18 @@ var applierStops = &rule{
 
 // needsApplier reports whether the failure can be due to a server that applies nothing.
 func (r *serviceRun) needsApplier(server int) bool {
-	if r.symptom.Property != check.ClientProgress {
+	if !r.symptom.isStall() {
 		return r.symptom.Property == check.LogSize // the server takes no more snapshots
 	}
 	return r.leads[server] != 0 || slices.ContainsFunc(r.proposals, func(p *proposal) bool {
-		return p.server == server && p.byLeader && r.stillWaits(p)
+		return p.isByLeader(server) && r.stillWaits(p)
 	})
 }
 
 // runsSince reports whether a server has neither crashed since a trace position nor been killed, and its Raft still
 // sends messages at the end. If Raft hangs, an applier may wait for a goroutine that has called it.
 func (r *serviceRun) runsSince(server, at int) bool {
-	crashed := slices.ContainsFunc(r.servers[server].crashes, func(crash int) bool { return crash > at })
+	crashed := r.crashesAfter(server, at)
 	killed := r.Last(server, r.bootOf(at), len(r.Marks), inFunction("Kill")) >= 0
 	sends := func(rec *sim.Record, _ int) bool {
 		return rec.Node == server && rec.Kind == sim.RecSend && r.groupOf(rec.Peer) == r.groupOf(server)

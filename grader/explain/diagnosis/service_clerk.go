@@ -52,7 +52,8 @@ func (r *FailedRun) findClerkResult(x timeline.Explanation) *Cause {
 	for _, o := range slices.Backward(r.operationsNamed("Get", "Put")) {
 		// Only an earlier Put with a definite result can make a later operation look wrong.
 		affectsLater := r.hasWrongAnswer() && o.Name == "Put" && o.Err != "ErrMaybe"
-		if !o.Returned() || (o != failed && !(affectsLater && r.mayBeFailedKey(o.Key))) {
+		isRelevant := o == failed || (affectsLater && r.mayBeFailedKey(o.Key))
+		if !o.Returned() || !isRelevant {
 			continue
 		}
 		if m := r.compareWithReplies(o, visible[o]); m != nil {
@@ -134,8 +135,10 @@ func (r *FailedRun) compareWithReplies(o *operation, tookEffect bool) *mismatch 
 func changesError(o *operation, tries, heard []*timeline.Try) bool {
 	supports := func(t *timeline.Try) bool {
 		err := t.Err()
-		inDoubt := o.Err == "ErrMaybe" && len(tries) > 1 && (err == "ErrVersion" || err == "ErrWrongGroup")
-		return err == o.Err || inDoubt || !slices.Contains(courseErrors, err) || hasOwnFields(t)
+		// After such a refusal of a retry, an earlier try may still have taken effect.
+		inDoubt := len(tries) > 1 && (err == "ErrVersion" || err == "ErrWrongGroup")
+		hasOwnMeaning := !slices.Contains(courseErrors, err) || hasOwnFields(t)
+		return err == o.Err || (o.Err == "ErrMaybe" && inDoubt) || hasOwnMeaning
 	}
 	return o.Err != "" && !slices.ContainsFunc(heard, supports)
 }
@@ -160,7 +163,8 @@ func changesValue(o *operation, heard []*timeline.Try) bool {
 		unversioned := err != nil || o.Err == ""
 		return value == o.Value && (unversioned || version == o.Version)
 	}
-	return o.Name == "Get" && (o.Err == "OK" || o.Err == "") && !slices.ContainsFunc(heard, supports)
+	returnsValue := o.Name == "Get" && (o.Err == "OK" || o.Err == "")
+	return returnsValue && !slices.ContainsFunc(heard, supports)
 }
 
 // effectiveTry returns the RPC, other than the last, with which a Put took effect, or nil.
@@ -209,7 +213,8 @@ func (r *FailedRun) showReturns(pkg decls, o *operation, invented bool) []Line {
 	isOwnError := func(e ast.Expr) bool { return callgraph.Name(e) == o.Err }
 	isOtherError := func(e ast.Expr) bool {
 		name := callgraph.Name(e)
-		return name != o.Err && (name == "OK" || (name != "Err" && strings.HasPrefix(name, "Err")))
+		isConstant := name == "OK" || (name != "Err" && strings.HasPrefix(name, "Err")) // Err itself is a reply's field
+		return isConstant && name != o.Err
 	}
 
 	var possible, explicit []Line

@@ -44,10 +44,11 @@ func FindStuckHandler(t *exectrace.Trace, stuck grader.Activity, s ServiceSympto
 		return c
 	}
 
-	all := slices.DeleteFunc(slices.Clone(r.proposals), func(p *proposal) bool { return p.server != stuck.Node || !p.byLeader })
+	all := slices.DeleteFunc(slices.Clone(r.proposals), func(p *proposal) bool { return !p.isByLeader(stuck.Node) })
 	retries := slices.DeleteFunc(slices.Clone(all), func(p *proposal) bool {
 		return !slices.ContainsFunc(r.operations, func(o *clientOp) bool {
-			return o.node == stuck.Peer && o.end < 0 && o.begin < p.start && !o.isLockOp() && p.carries(o)
+			isStuck := o.node == stuck.Peer && o.end < 0
+			return isStuck && o.begin < p.start && p.isFor(o)
 		})
 	})
 	for _, p := range all {
@@ -107,12 +108,16 @@ func (r *serviceRun) isInFirstWait(start int) bool {
 		}
 	}
 	isOtherWait := func(s *statement) bool {
-		waits := receivesData(s) || s.Call("Wait") != nil || (s.Call("Sleep") != nil && s.InLoop())
-		return s.Call("Call") != nil || (waits && (s.Node.Pos() < whole.Pos() || s.Node.Pos() >= whole.End()))
+		waits := waitsForSignal(s) || (s.Call("Sleep") != nil && s.InLoop())
+		isElsewhere := s.Node.Pos() < whole.Pos() || s.Node.Pos() >= whole.End()
+		return s.Call("Call") != nil || (waits && isElsewhere)
 	}
-	isOnlyPause := wait.Call("Wait") == nil && !receivesData(wait) && whole == wait.Node
+	isOnlyPause := !waitsForSignal(wait) && whole == wait.Node
 	return !isOnlyPause && r.LastInGoroutine(start, len(r.Marks), isOtherWait) <= start
 }
+
+// waitsForSignal reports whether s waits for another goroutine, and not just for some time to pass.
+func waitsForSignal(s *statement) bool { return receivesData(s) || s.Call("Wait") != nil }
 
 // receivesData reports whether s receives from a channel other than that of a timer.
 func receivesData(s *statement) bool {
@@ -154,7 +159,7 @@ func (r *serviceRun) explainTimeouts(retries []*proposal) *Cause {
 	var missed []*proposal
 	for _, p := range slices.Backward(retries) {
 		c := r.answers[p.answered]
-		if c == nil || c.operation == nil || c.operation.end >= 0 {
+		if !c.isOfStuckClient() {
 			continue
 		}
 		waitsOn := p.delivery != nil && r.Time(p.answered)-r.Time(p.delivery.At) >= minTimeout &&
@@ -164,7 +169,7 @@ func (r *serviceRun) explainTimeouts(retries []*proposal) *Cause {
 		}
 		missed = append(missed, p)
 	}
-	if len(missed) < minRetries || r.symptom.Groups > 1 || r.distrustsRaft() {
+	if len(missed) < minRetries || r.symptom.isSharded() || r.distrustsRaft() {
 		return nil
 	}
 
@@ -205,8 +210,7 @@ func (r *serviceRun) stillWaits(p *proposal) bool {
 // isAlive reports whether the goroutine that runs at a trace position still exists when the trace ends.
 func (r *serviceRun) isAlive(at int) bool {
 	m := r.Marks[at]
-	crashed := slices.ContainsFunc(r.servers[m.Server].crashes, func(crash int) bool { return crash > at })
-	return !crashed && !r.Exited[m.Goroutine]
+	return !r.crashesAfter(int(m.Server), at) && !r.Exited[m.Goroutine]
 }
 
 // isRaftSilent reports whether the student's Raft delivers nothing to a leader's waiting service at the end, although
@@ -215,7 +219,7 @@ func (r *serviceRun) isRaftSilent(leader int) bool {
 	from, size := r.Since(r.End-minRaftSilence), r.symptom.Servers/r.symptom.Groups
 	heard := map[int]bool{leader: true}
 	for at := from; at < len(r.Marks); at++ {
-		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecReceive && rec.Node == leader && rec.Peer/size == leader/size {
+		if rec := r.Record(at); r.receivesAt(leader, at) && r.groupOf(rec.Peer) == r.groupOf(leader) {
 			heard[rec.Peer] = true
 		}
 	}
@@ -241,7 +245,7 @@ func (r *serviceRun) showApplierDecision(d *exectrace.Delivery) []Line {
 		names := append([]string{s.Function.Name.Name}, s.Names...)
 		return is[*ast.IfStmt](s) && !s.InPrinter() && !slices.ContainsFunc(names, upkeepName.MatchString)
 	}
-	return r.show(roleCondition, r.findInGoroutine(r.findLatest(d.At, d.Done), decides))
+	return r.show(i18n.Text{}, r.findInGoroutine(r.findLatest(d.At, d.Done), decides))
 }
 
 var upkeepName = regexp.MustCompile(`(?i)snapshot|raftstate|killed`)

@@ -80,7 +80,8 @@ func (r *FailedRun) panicAfterRepeatedPut() *operation {
 	for _, o := range r.operationsNamed("Acquire", "Release") {
 		if n := len(o.Tries); o.Node == r.Violation.Server && !o.Returned() && n >= 2 {
 			lost, last := o.Tries[n-2], o.Tries[n-1]
-			if lost.Method == last.Method && !lost.Heard && last.Heard && last.Err() == "ErrVersion" {
+			isRetry := lost.Method == last.Method && !lost.Heard
+			if isRetry && last.Heard && last.Err() == "ErrVersion" {
 				return o
 			}
 		}
@@ -153,7 +154,7 @@ func (r *FailedRun) lockHints() []i18n.Text {
 
 // shardHints returns the hints for a failure in MIT's sharded key/value lab of 2025 and later, or nil.
 func (r *FailedRun) shardHints() []i18n.Text {
-	o := r.failedOperation()
+	o := r.pendingOperation()
 	stalled := r.violates(check.ClientProgress)
 
 	switch {
@@ -165,7 +166,7 @@ func (r *FailedRun) shardHints() []i18n.Text {
 		return []i18n.Text{hintNextServer}
 	case r.violates(check.ShardAssignment):
 		return []i18n.Text{hintCurrentConfiguration}
-	case stalled && o != nil && !o.Returned():
+	case stalled && o != nil:
 		return r.stuckShardHints(o)
 	case stalled && r.allReturned() && r.abandonedOperation() == nil:
 		return []i18n.Text{hintQuickOperations}
@@ -200,6 +201,14 @@ func (r *FailedRun) stuckShardHints(o *operation) []i18n.Text {
 	return nil
 }
 
+// pendingOperation returns the failed operation if it has not returned, and otherwise nil.
+func (r *FailedRun) pendingOperation() *operation {
+	if o := r.failedOperation(); o != nil && !o.Returned() {
+		return o
+	}
+	return nil
+}
+
 // allReturned reports whether no operation is in progress.
 func (r *FailedRun) allReturned() bool {
 	return !slices.ContainsFunc(r.Operations, func(o *operation) bool { return !o.Returned() })
@@ -207,8 +216,8 @@ func (r *FailedRun) allReturned() bool {
 
 // asksOneServer reports whether the run stalled because a clerk keeps asking a single server that doesn't lead.
 func (r *FailedRun) asksOneServer() bool {
-	o := r.failedOperation()
-	if o == nil || o.Returned() || r.Servers == 1 {
+	o := r.pendingOperation()
+	if o == nil || r.Servers == 1 {
 		return false
 	}
 	tries := r.triesForKey(o)
@@ -228,8 +237,8 @@ func (r *FailedRun) keyHints() []i18n.Text {
 		return hints
 	}
 
-	o := r.failedOperation()
-	if !r.hasWrongAnswer() || !r.hasErrMaybe() || o == nil {
+	o := r.wrongVersionedOperation()
+	if o == nil {
 		return nil
 	}
 	alone := !r.Faults && !slices.ContainsFunc(r.Operations, func(other *operation) bool { return other.Node != o.Node })
@@ -240,11 +249,20 @@ func (r *FailedRun) keyHints() []i18n.Text {
 	return nil
 }
 
+// wrongVersionedOperation returns the failed operation if its result is wrong, in a lab whose keys have versions.
+// Otherwise it returns nil.
+func (r *FailedRun) wrongVersionedOperation() *operation {
+	if !r.hasWrongAnswer() || !r.hasErrMaybe() {
+		return nil
+	}
+	return r.failedOperation()
+}
+
 // resultHints returns a hint if the error that the failed operation returned reveals the mistake, and otherwise nil.
 func (r *FailedRun) resultHints() []i18n.Text {
-	o := r.failedOperation()
+	o := r.wrongVersionedOperation()
 	switch {
-	case !r.hasWrongAnswer() || !r.hasErrMaybe() || o == nil:
+	case o == nil:
 		return nil
 	case o.Err == "" && o.Tries != nil && o.Tries[len(o.Tries)-1].Heard:
 		return []i18n.Text{hintSetErr}

@@ -27,12 +27,13 @@ var leaseCutShort = &rule{
 		"只有在整整一个租期里看到的都是同一个值，客户端才可以替换持有者的这个值。要从 Get 返回之后开始计时，值一变就重新计时。"),
 	checkService: func(r serviceContext) *finding {
 		c := r.findLockConflict()
-		if c == nil || c.replacing == nil || !r.hasLeases() {
+		if !c.isOverwritten() || !r.hasLeases() {
 			return nil
 		}
 		w := c.replacing
 		// With a namesake, the client may take the holder's value for its own.
-		if w.operation != c.rival || !r.aimsAtHolder(c) || c.hasNamesake() || r.hasOtherWrongStep() {
+		takesKnowingly := w.operation == c.rival && r.aimsAtHolder(c) && !c.hasNamesake()
+		if !takesKnowingly || r.hasOtherWrongStep() {
 			return nil
 		}
 

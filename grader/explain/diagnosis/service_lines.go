@@ -154,7 +154,7 @@ func (r *serviceRun) placeOfResult(before int, function *ast.FuncDecl) *place.Pl
 // source line at which that call wrote to the key/value store, or else the method's signature.
 func (r *serviceRun) showRelease(o *clientOp) []Line {
 	for _, other := range slices.Backward(r.operations) {
-		if other.name == "Release" && (o.end < 0 || other.begin < o.end) {
+		if other.name == "Release" && o.runsAfter(other.begin) {
 			if writes := r.findInOperation(other, calling("Put", "TestAndSet")); writes >= 0 {
 				return r.show(i18n.Text{}, writes)
 			}
@@ -180,7 +180,7 @@ func (r *serviceRun) showMakeLock(o *clientOp) []Line {
 
 // showStuckLock returns the last condition that a stuck Acquire or Release tested, and the lines that set what it tests.
 func (r *serviceRun) showStuckLock(o *clientOp) []Line {
-	decision := r.show(roleCondition, r.findBranch(o.node, o.begin, len(r.Marks), o.includes))
+	decision := r.show(i18n.Text{}, r.findBranch(o.node, o.begin, len(r.Marks), o.includes))
 	decision = firstLines(1, append(r.showHelperDecision(o), decision...))
 	return slices.Concat(decision, r.showRelease(o), r.showMakeLock(o))
 }

@@ -70,6 +70,12 @@ func (r *serviceRun) callingClerk() filter {
 	return func(s *statement) bool { return (writesKey(s) || s.Call("Get") != nil) && inLock(s) }
 }
 
+// clerkSaying returns a filter for the statements with which the lock's clerk names an error, other than to test for it.
+func (r *serviceRun) clerkSaying(err string) filter {
+	inLock := r.inLockPackage()
+	return func(s *statement) bool { return s.Uses(err) && !s.Tests && !inLock(s) }
+}
+
 // writesTo returns the writes of all clients for the lock with the given name, in the order of `done`.
 func (r *serviceRun) writesTo(lock string) (writes []*lockWrite) {
 	for _, o := range r.operations {
@@ -92,7 +98,8 @@ func (r *serviceRun) writesOf(o *clientOp) (list []*lockWrite) {
 				key: r.scalarIn(c.Record, "Key"), value: r.scalarIn(c.Record, "Value"),
 			}
 			byRequest[string(c.Data)] = w
-			if w.call >= 0 && writesKey(r.Statement(w.call)) && w.key != "" && w.value != "" {
+			isReadable := w.key != "" && w.value != ""
+			if isReadable && w.call >= 0 && writesKey(r.Statement(w.call)) {
 				list = append(list, w)
 			}
 		}
@@ -124,6 +131,9 @@ func (r *serviceRun) methodOf(w *lockWrite) string {
 	}
 	return o.name
 }
+
+// isOverwritten reports whether some write has replaced the holder's value. c may be nil.
+func (c *lockConflict) isOverwritten() bool { return c != nil && c.replacing != nil }
 
 // hasNamesake reports whether a client other than the holder has written the holder's value, or tried to.
 func (c *lockConflict) hasNamesake() bool {
@@ -175,7 +185,7 @@ var lockFreed = &rule{
 		"只有持有者才能释放锁。其他客户端随时可能得到锁，甚至就在同一次 Release 的两次尝试之间。所以只有键仍是本客户端自己的值，或者键还不存在时，这样的写入才可以成功。"),
 	checkService: func(r serviceContext) *finding {
 		c := r.findLockConflict()
-		if c == nil || c.replacing == nil || r.hasOtherWrongStep() {
+		if !c.isOverwritten() || r.hasOtherWrongStep() {
 			return nil
 		}
 		w, method := c.replacing, r.methodOf(c.replacing)
@@ -219,9 +229,8 @@ func (r *serviceRun) excusesRelease(c *lockConflict) bool {
 	}
 
 	// Without leases, Release may rely on Acquire, until the clerk says that one of its own writes may have worked.
-	w, inLock := c.replacing, r.inLockPackage()
-	saysMaybe := func(s *statement) bool { return s.Uses("ErrMaybe") && !s.Tests && !inLock(s) }
-	return r.Last(w.operation.node, w.operation.begin, w.call, saysMaybe) < 0
+	w := c.replacing
+	return r.Last(w.operation.node, w.operation.begin, w.call, r.clerkSaying("ErrMaybe")) < 0
 }
 
 // lockTaken applies to any other failure that involves a call of Acquire. It supplies only source lines.
@@ -261,10 +270,10 @@ func (r *serviceRun) showClerkReturn(o *clientOp) []Line {
 	if r.hasLeases() || r.scalarIn(r.Record(o.answeredTry().Answered), "Err") != `"ErrVersion"` {
 		return nil
 	}
-	inLock := r.inLockPackage()
+	saysOK := r.clerkSaying("OK")
 	return r.show(i18n.New("the reply was ErrVersion", "回复是 ErrVersion"),
 		r.Last(o.node, o.answeredTry().Returned, o.end, func(s *statement) bool {
-			return is[*ast.ReturnStmt](s) && s.Uses("OK") && !s.Tests && !inLock(s)
+			return is[*ast.ReturnStmt](s) && saysOK(s)
 		}))
 }
 
@@ -279,5 +288,6 @@ func (r *serviceRun) showHelperDecision(o *clientOp) []Line {
 	if call == nil || o.includes(call) || inFunction("MakeLock")(call) {
 		return nil
 	}
-	return r.show(roleCondition, r.Last(o.node, o.begin, end, func(s *statement) bool { return s.Tests && s.Function == call.Function }))
+	compares := func(s *statement) bool { return s.Tests && s.Function == call.Function }
+	return r.show(i18n.Text{}, r.Last(o.node, o.begin, end, compares))
 }

@@ -52,6 +52,12 @@ func (p *proposal) carries(o *clientOp) bool {
 	return strings.Contains(p.content, o.key) && strings.Contains(p.content, o.value)
 }
 
+// isFor reports whether p may be the command of a clerk's operation. A lock's operation has no command of its own.
+func (p *proposal) isFor(o *clientOp) bool { return !o.isLockOp() && p.carries(o) }
+
+// isByLeader reports whether a server made the call p, and was the leader then.
+func (p *proposal) isByLeader(server int) bool { return p.server == server && p.byLeader }
+
 // leadsAt reports whether p's server was the leader at its call of Start, and still is at a later trace position.
 func (p *proposal) leadsAt(at int) bool { return p.byLeader && !happensBefore(p.deposed, at+1) }
 
@@ -124,7 +130,8 @@ func (r *serviceRun) indexEntries() {
 			if p.committed < 0 {
 				p.committed = d.At
 			}
-			if !taken && p.delivery == nil && p.server == d.Server && p.leadsAt(d.At) {
+			awaitsIt := p.delivery == nil && p.server == d.Server && p.leadsAt(d.At)
+			if awaitsIt && !taken {
 				p.delivery, taken = d, true
 			}
 		}
@@ -201,7 +208,7 @@ func (r *serviceRun) lastDelivery(server, at int) *exectrace.Delivery {
 func (r *serviceRun) findWakeup(p *proposal) (at int, source *exectrace.Delivery) {
 	for _, s := range slices.Backward(r.Log.Sends) {
 		m := r.Marks[s.At]
-		whileWaiting := p.start <= s.At && (p.answered < 0 || s.At <= p.answered)
+		whileWaiting := p.start <= s.At && !happensBefore(p.answered, s.At)
 		if !whileWaiting || int(m.Server) != p.server || !slices.Contains(p.Channels, s.Channel) {
 			continue
 		}
@@ -212,15 +219,18 @@ func (r *serviceRun) findWakeup(p *proposal) (at int, source *exectrace.Delivery
 		}
 
 		d := r.lastDelivery(p.server, at)
-		if s.IsSignal || d == nil || d.Command == nil || d.Goroutine != m.Goroutine || happensBefore(d.Done, at) {
-			return at, nil
-		}
-		if r.appliesInBatches(p.server) {
+		if s.IsSignal || !isApplying(d, m.Goroutine, at) || r.appliesInBatches(p.server) {
 			return at, nil
 		}
 		return at, d
 	}
 	return -1, nil
+}
+
+// isApplying reports whether d has given a command to a goroutine, which is still busy with it at a trace position.
+// d may be nil.
+func isApplying(d *exectrace.Delivery, goroutine int32, at int) bool {
+	return d != nil && d.Command != nil && d.Goroutine == goroutine && !happensBefore(d.Done, at)
 }
 
 // appliesInBatches reports whether a server takes messages from applyCh at several statements, as when it drains the

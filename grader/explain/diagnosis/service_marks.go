@@ -70,11 +70,11 @@ var hintOldRequests = i18n.New(
 // markRule returns the rule for a kind of mistake. `what` is a format with the number of the server or client.
 func markRule(name string, kind keyhistory.MistakeKind, title title, what, hint i18n.Text) *rule {
 	return &rule{name: name, title: title, hint: hint, checkService: func(r serviceContext) *finding {
-		m := r.symptom.Mistake
-		if m == nil || m.Kind != kind {
+		if r.symptom.mistakeKind() != kind {
 			return nil
 		}
 
+		m := r.symptom.Mistake
 		number := m.Node
 		if number >= r.symptom.Servers {
 			number -= r.symptom.Servers

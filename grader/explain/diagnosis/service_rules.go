@@ -9,7 +9,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/explain/keyhistory"
 	"github.com/raftlab/raftlab/grader/explain/place"
-	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -47,8 +46,7 @@ var raftSilent = &rule{
 		from := r.Since(r.End - minRaftSilence)
 		end := len(r.Marks) - 1
 		stuckThroughout := o != nil && o.begin <= from
-		// r.Full means that the execution trace hit its size limit, and so lacks the end of the run.
-		if !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
+		if !stuckThroughout || r.symptom.isSharded() || r.symptom.OnReference {
 			return nil
 		}
 
@@ -102,9 +100,10 @@ var noReply = &rule{
 		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回复。"),
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.operations {
-			// o.tries lists the operation's RPCs. o.end is -1 if the operation never returned.
+			// The clerk asks a server, hears nothing, and still returns as if it knew the outcome.
 			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
-			if o.tries != nil && claimsResult && !r.gotReply(o) && !o.isLockOp() && r.affectsSuspects(o) {
+			asksServer := o.tries != nil && !o.isLockOp() // a lock leaves that to its clerk
+			if asksServer && claimsResult && !r.gotReply(o) && r.affectsSuspects(o) {
 				f := r.newFinding(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
 					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.showEarlyReturn(o))
 				return f.marking(func() *place.Place { return place.Returns(r.Trace, r.findInOperation(o, anything)) })
@@ -118,7 +117,7 @@ var noReply = &rule{
 // failure names no operations, any operation counts.
 func (r *serviceRun) affectsSuspects(o *clientOp) bool {
 	return r.suspects == nil || slices.ContainsFunc(r.suspects, func(suspect *clientOp) bool {
-		return o == suspect || (o.name != "Get" && o.key == suspect.key && o.begin < suspect.end)
+		return o == suspect || (o.writesTo(suspect.key) && o.begin < suspect.end)
 	})
 }
 
@@ -131,10 +130,10 @@ var appliedTwice = &rule{
 			"when you apply the entry. Save and move the table of duplicates together with the data.",
 		"重试可能让同一个操作两次进入日志。每次重试都要带相同的客户端 ID 和序号。应用条目时检查它们，数据去哪里，去重表就要跟到哪里。"),
 	checkService: func(r serviceContext) *finding {
-		m := r.symptom.Mistake
-		if m == nil || m.Kind != keyhistory.AppliedTwice {
+		if r.symptom.mistakeKind() != keyhistory.AppliedTwice {
 			return nil
 		}
+		m := r.symptom.Mistake
 		o := r.operations[slices.IndexFunc(r.operations, func(o *clientOp) bool { return o.begin == m.Operation })]
 		return r.newFinding(m.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
 			"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", m.Node, o.client, m.Field),
@@ -164,7 +163,7 @@ var sameNumbers = &rule{
 	checkService: func(r serviceContext) *finding {
 		// Skip sharded services. There, a request's two integers may be a shard number and a configuration number
 		// instead of a client ID and a sequence number.
-		if r.symptom.Groups > 1 {
+		if r.symptom.isSharded() {
 			return nil
 		}
 
@@ -203,7 +202,9 @@ func (r *serviceRun) findTwin(o *clientOp) *clientOp {
 		return nil
 	}
 	for _, other := range r.operations {
-		if other != o && other.begin < o.end && other.name+o.name != "GetGet" && slices.Equal(numbers, numbersOf(other)) {
+		isCandidate := other != o && other.begin < o.end
+		bothRead := o.name == "Get" && other.name == "Get" // a clerk need not number its Gets
+		if isCandidate && !bothRead && slices.Equal(numbers, numbersOf(other)) {
 			return other
 		}
 	}
@@ -268,7 +269,8 @@ func (r *serviceRun) mayBeProposed(c *try) bool {
 var answerSource = &rule{
 	name: "answer-source",
 	checkService: func(r serviceContext) *finding {
-		if r.suspects == nil || r.suspects[0].answeredTry() == nil || r.symptom.Groups > 1 || r.symptom.HasHistory {
+		hasAnswer := r.suspects != nil && r.suspects[0].answeredTry() != nil
+		if !hasAnswer || r.symptom.isSharded() || r.symptom.HasHistory {
 			return nil
 		}
 		o := r.suspects[0]
@@ -281,7 +283,7 @@ var handlerLoops = &rule{
 	name: "handler-loops",
 	checkService: func(r serviceContext) *finding {
 		const minStarts = 50
-		if r.symptom.Property != check.ClientProgress {
+		if !r.symptom.isStall() {
 			return nil
 		}
 

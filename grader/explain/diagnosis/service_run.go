@@ -37,6 +37,17 @@ type ServiceSymptom struct {
 	Mistake *keyhistory.Mistake
 }
 
+func (s *ServiceSymptom) isStall() bool   { return s.Property == check.ClientProgress }
+func (s *ServiceSymptom) isSharded() bool { return s.Groups > 1 }
+
+// mistakeKind returns the kind of the first mistake in the key's history, which is Unknown if there is none.
+func (s *ServiceSymptom) mistakeKind() keyhistory.MistakeKind {
+	if s.Mistake == nil {
+		return keyhistory.Unknown
+	}
+	return s.Mistake.Kind
+}
+
 // ExplainsService reports whether a service's execution trace can explain a violated property.
 func ExplainsService(broken check.Property) bool {
 	return isAboutOperations(broken) || broken == check.Memory
@@ -87,7 +98,7 @@ func (r *serviceRun) explainBy(rules ...*rule) *Cause {
 
 // kindOf returns the Cause.Kind for a finding of a rule.
 func (r *serviceRun) kindOf(rule *rule) grader.CauseKind {
-	stalled, isMark := r.symptom.Property == check.ClientProgress, slices.Contains(markRules, rule)
+	stalled, isMark := r.symptom.isStall(), slices.Contains(markRules, rule)
 	switch isWrong := slices.Contains(serviceWrongSteps, rule); {
 	case slices.Contains(serviceLaws, rule):
 		return grader.CauseWrong
@@ -97,7 +108,7 @@ func (r *serviceRun) kindOf(rule *rule) grader.CauseKind {
 		return grader.CauseAnswer
 	case isMark && r.symptom.Mistake.Kind.IsDamage():
 		return grader.CauseDamage
-	case stalled && !(isMark && r.symptom.Groups > 1):
+	case stalled && !(isMark && r.symptom.isSharded()):
 		// Nothing links the step to the stall. In a sharded service, a mark is about the stuck shard.
 		return grader.CauseUnrelated
 	}
@@ -215,16 +226,27 @@ func (r *serviceRun) newOperation(q *exectrace.Request) *clientOp {
 // gotReply reports whether any reply arrived during the finished operation o, even for an earlier operation.
 func (r *serviceRun) gotReply(o *clientOp) bool {
 	for at := o.begin; at < o.end; at++ {
-		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecReceive && rec.Node == o.node {
+		if r.receivesAt(o.node, at) {
 			return true
 		}
 	}
 	return false
 }
 
+// receivesAt reports whether the event at a trace position is the arrival of a message at a node.
+func (r *serviceRun) receivesAt(node, at int) bool {
+	rec := r.Record(at)
+	return rec != nil && rec.Kind == sim.RecReceive && rec.Node == node
+}
+
+// crashesAfter reports whether a node crashes after a trace position.
+func (r *serviceRun) crashesAfter(node, at int) bool {
+	return slices.ContainsFunc(r.servers[node].crashes, func(crash int) bool { return crash > at })
+}
+
 // isSuspect reports whether operation o is involved in the failure.
 func (r *serviceRun) isSuspect(o *clientOp) bool {
-	if o.end < 0 || r.symptom.Property == check.ClientProgress {
+	if o.end < 0 || r.symptom.isStall() {
 		return false
 	}
 	if r.symptom.History == nil {
@@ -242,6 +264,15 @@ func (r *serviceRun) isSuspect(o *clientOp) bool {
 func happensBefore(event, at int) bool { return 0 <= event && event < at }
 
 func (o *clientOp) isLockOp() bool { return o.name == "Acquire" || o.name == "Release" }
+
+// runsAfter reports whether o has not returned by a trace position.
+func (o *clientOp) runsAfter(at int) bool { return o.end < 0 || o.end > at }
+
+// writesTo reports whether o may change the value of a key.
+func (o *clientOp) writesTo(key string) bool { return o.name != "Get" && o.key == key }
+
+// isOfStuckClient reports whether c belongs to an operation that never returns. c may be nil.
+func (c *try) isOfStuckClient() bool { return c != nil && c.operation != nil && c.operation.end < 0 }
 
 // answeredTry returns the RPC whose reply was the last to arrive before the operation returned, or nil.
 func (o *clientOp) answeredTry() (last *try) {
@@ -262,7 +293,7 @@ func (o *clientOp) isCarriedBy(rpc *try) bool {
 // stuckOperation returns the operation that has waited longest when the run ends for lack of progress, or nil.
 func (r *serviceRun) stuckOperation() *clientOp {
 	i := slices.IndexFunc(r.operations, func(o *clientOp) bool { return o.end < 0 })
-	if i < 0 || r.Full || r.symptom.Property != check.ClientProgress {
+	if i < 0 || r.Full || !r.symptom.isStall() {
 		return nil
 	}
 	return r.operations[i]
@@ -271,7 +302,7 @@ func (r *serviceRun) stuckOperation() *clientOp {
 // isApplierIdle reports whether a server's service waits on applyCh during the whole range [from, to] of the trace.
 func (r *serviceRun) isApplierIdle(server, from, to int) bool {
 	waits := r.Last(server, 0, to, r.ReceivesApplyMsg)
-	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
+	waitsThroughout := happensBefore(waits, from+1) && r.findLatest(waits, to) == waits
 	duringWait := func(at int) bool { return waits < at && at <= to }
 	return waitsThroughout && !slices.ContainsFunc(r.servers[server].crashes, duringWait)
 }
@@ -282,8 +313,7 @@ func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, 
 // hasOtherWrongStep reports whether Raft or the key's history has a wrong step. After that, even correct code can break a
 // law.
 func (r *serviceRun) hasOtherWrongStep() bool {
-	m := r.symptom.Mistake
-	return r.symptom.RaftErred || (m != nil && m.Kind.IsWrongStep()) || r.distrustsRaft()
+	return r.symptom.RaftErred || r.symptom.mistakeKind().IsWrongStep() || r.distrustsRaft()
 }
 
 // failedAt returns the trace position after which nothing can have caused the failure.
