@@ -171,6 +171,7 @@ func (r *serviceRun) copiesOf(p *proposal) []*proposal {
 			follows := t.Peer == q.server && t.Arrived < q.start && r.Time(q.start)-r.Time(t.Arrived) < minHandlerWait
 			return follows && (t.operation == nil || q.carries(t.operation))
 		}
+		// An equal command from before the client's operation belongs to an earlier operation.
 		isEqual := c != nil && q.content == p.content && (c.operation == nil || q.start > c.operation.begin)
 		return q.answered != p.answered && !isEqual && !slices.ContainsFunc(tries, mayBeFor)
 	})

@@ -137,8 +137,9 @@ func changesError(o *operation, tries, heard []*timeline.Try) bool {
 		err := t.Err()
 		// After such a refusal of a retry, an earlier try may still have taken effect.
 		inDoubt := len(tries) > 1 && (err == "ErrVersion" || err == "ErrWrongGroup")
+		admitsDoubt := inDoubt && o.Err == "ErrMaybe"
 		hasOwnMeaning := !slices.Contains(courseErrors, err) || hasOwnFields(t)
-		return err == o.Err || (o.Err == "ErrMaybe" && inDoubt) || hasOwnMeaning
+		return err == o.Err || admitsDoubt || hasOwnMeaning
 	}
 	return o.Err != "" && !slices.ContainsFunc(heard, supports)
 }

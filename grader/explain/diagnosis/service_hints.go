@@ -25,6 +25,7 @@ import (
 func (r *FailedRun) FitHints(x timeline.Explanation, measured int) timeline.Explanation {
 	var hints []i18n.Text
 	unsure := r.panicAfterRepeatedPut()
+	isLargeDespiteSnapshots := r.violates(check.LogSize) && r.sawPart(timeline.Compaction)
 	switch {
 	case !x.First.IsZero(): // x.First is a hint about a warning from labgob, which takes priority
 	case unsure != nil:
@@ -34,7 +35,7 @@ func (r *FailedRun) FitHints(x timeline.Explanation, measured int) timeline.Expl
 		if x.Advice == nil && !r.stoppedInRaft() && r.violates(check.Memory, check.NoExit) {
 			hints = []i18n.Text{} // the default hints are about Raft
 		}
-	case r.violates(check.LogSize) && !r.Snapshots && r.sawPart(timeline.Compaction):
+	case isLargeDespiteSnapshots && !r.Snapshots:
 		hints = []i18n.Text{hintNoSnapshots}
 	case r.violates(check.LogSize) && r.Timeline.IsSnapshotSize(measured):
 		hints = []i18n.Text{hintSmallSnapshot}
@@ -46,7 +47,7 @@ func (r *FailedRun) FitHints(x timeline.Explanation, measured int) timeline.Expl
 		hints = []i18n.Text{hintQuery, hintFixedConfigurations}
 	case r.refusesEveryPut():
 		hints = []i18n.Text{hintVersions}
-	case r.violates(check.LogSize) && r.sawPart(timeline.Compaction) && r.configChanges() != nil:
+	case isLargeDespiteSnapshots && r.configChanges() != nil:
 		hints = []i18n.Text{hintDeleteShards}
 	case r.group != nil:
 		hints = r.shardHints()

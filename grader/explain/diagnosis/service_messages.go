@@ -103,7 +103,8 @@ func (r *serviceRun) findUsualStatus() string {
 // hasResult reports whether the reply to an RPC says that the request was carried out.
 func (r *serviceRun) hasResult(c *try) bool {
 	s := r.statusOf(c)
-	return !s.refuses && (s.grants || (s.text != "" && s.text == r.usualStatus))
+	isUsual := s.text != "" && s.text == r.usualStatus // a service may have its own code for OK
+	return !s.refuses && (s.grants || isUsual)
 }
 
 // isAccepted reports whether a clerk returned after the reply to c.

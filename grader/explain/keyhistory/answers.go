@@ -98,7 +98,8 @@ func (b *builder) findMissingValue() *finding {
 	}
 	server, value := answer.call.request.Peer, write.change.stored()
 	now := b.stateAt(server, answer.call.answered)
-	if now.holds(value) || b.stateAt(server, answer.call.arrived).holds(value) || carries(answer.call.reply, value) {
+	hasValue := now.holds(value) || b.stateAt(server, answer.call.arrived).holds(value)
+	if hasValue || carries(answer.call.reply, value) {
 		return nil
 	}
 
@@ -106,7 +107,8 @@ func (b *builder) findMissingValue() *finding {
 	mayReplace := func(o *operation) bool {
 		inTime := o.writesTo(b.key) && o.begin < answer.at && o.runsAfter(write.at)
 		succeedsLater := o != b.failed && o.begin > write.at && !o.hasError()
-		return inTime && (succeedsLater || o.value == "" || slices.Contains(now.texts(), o.value))
+		mayBeStored := o.value == "" || slices.Contains(now.texts(), o.value)
+		return inTime && (succeedsLater || mayBeStored)
 	}
 	if slices.ContainsFunc(b.operations, mayReplace) {
 		return nil

@@ -44,7 +44,7 @@ func (c *change) repeats(other *change) bool {
 		endsAlike := equal(mine[1], theirs[1])
 		switch {
 		case inMine != inTheirs && v.byOthers:
-		case inMine && inTheirs && startsAlike && endsAlike:
+		case inMine && inTheirs && startsAlike && endsAlike: // both make this write, so they may be one step
 			shared = true
 		default:
 			return false

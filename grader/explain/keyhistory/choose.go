@@ -191,7 +191,7 @@ func (b *builder) describeChanges() {
 			r.what = i18n.Sprintf("%s goes from %d to %d, one at a time", "%s 从 %d 逐个增加到 %d",
 				number.name, now-int64(count[r])-1, now)
 			rows = slices.DeleteFunc(rows, func(other *row) bool { return other == previous })
-		case isPlainWrite(r) && isPlainWrite(previous) && previous == rows[len(rows)-1]:
+		case isPlainWrite(r) && isPlainWrite(previous) && previous == rows[len(rows)-1]: // no other row is in between
 			count[r] = count[previous] + 1
 			r.what = r.what.Add(i18n.Sprintf(" (the last of %d writes)", "（%d 次写入中的最后一次）", count[r]+1))
 			rows = rows[:len(rows)-1]

@@ -212,7 +212,7 @@ func (b *builder) findCode(r *row) []int {
 	case r.tries != nil && c.operation != nil:
 		return append(r.code, b.findClientDecisions(c.operation, r.at, c.sent)...)
 	case r.code != nil || r.operation == nil || b.onlyWaits(r.operation):
-		return r.code
+		return r.code // the code is chosen already, or there is no wrong result to follow
 	case isAnswered:
 		return b.findDecision(c)
 	}
@@ -227,8 +227,7 @@ func (s *scope) findGuard(t *turn, writes []int) []int {
 }
 
 func (s *scope) testsState(st *statement) bool {
-	ofReceiver := func(o operand) bool { return o.ofReceiver }
-	return decidesForService(st) && slices.ContainsFunc(s.operandsOf(st), ofReceiver)
+	return decidesForService(st) && len(s.stateFieldsOf(st)) > 0
 }
 
 func isBookkeeping(s *statement) bool {
@@ -325,9 +324,7 @@ func decides(s *statement) bool {
 func decidesForService(s *statement) bool { return decides(s) && !isBookkeeping(s) }
 
 func (s *scope) usesScope(st *statement) bool {
-	return slices.ContainsFunc(s.operandsOf(st), func(o operand) bool {
-		return o.ofReceiver && slices.Contains(s.fields, o.fields[0])
-	})
+	return slices.ContainsFunc(s.stateFieldsOf(st), func(field string) bool { return slices.Contains(s.fields, field) })
 }
 
 // lastDecision returns the last statement among `ran` that uses the key or the shard, or else the last condition. It
@@ -338,11 +335,8 @@ func (s *scope) lastDecision(ran []int) []int {
 		// The statement may use a local copy of the state. If the goroutine made that copy before it waited, the read is
 		// on another path, which must be quoted too. Only the same goroutine can have filled a local variable.
 		ran = slices.DeleteFunc(ran, func(other int) bool { return s.Marks[other].Goroutine != s.Marks[at].Goroutine })
-		reads := func(st *statement) bool {
-			isDirect := func(o operand) bool { return o.ofReceiver && st.Uses(o.fields[0]) }
-			return s.usesScope(st) && slices.ContainsFunc(s.operandsOf(st), isDirect)
-		}
-		return validPositions(at, s.find(ran, reads))
+		readsDirectly := func(st *statement) bool { return s.usesScope(st) && st.Uses(s.stateFieldsOf(st)...) }
+		return validPositions(at, s.find(ran, readsDirectly))
 	}
 	return validPositions(s.find(ran, decides))
 }

@@ -44,6 +44,16 @@ func (r *run) operandsOf(s *statement) (list []operand) {
 	return list
 }
 
+// stateFieldsOf returns the fields of its receiver that a statement reads, directly or through a local variable.
+func (r *run) stateFieldsOf(s *statement) (fields []string) {
+	for _, o := range r.operandsOf(s) {
+		if o.ofReceiver {
+			fields = append(fields, o.fields[0])
+		}
+	}
+	return fields
+}
+
 // resolve returns the operand for an expression in s. It follows local variables, as in "shard := &kv.shards[i]".
 func (r *run) resolve(n ast.Node, s *statement) (o operand) {
 	switch e := n.(type) {

@@ -121,9 +121,9 @@ func (r *run) findEndOf(t *exectrace.Takeover) int {
 // onlyPassesOn reports whether the goroutine of d may only have given the message to another one by the position `to`.
 func (s *scope) onlyPassesOn(d *delivery, to int) bool {
 	// An applier sends and appends too, but it also looks at the service's state. The message isn't part of that state.
-	isState := func(o operand) bool { return o.ofReceiver && s.Channels[o.fields[0]] != "ApplyMsg" }
+	isState := func(field string) bool { return s.Channels[field] != "ApplyMsg" }
 	applies := func(st *statement) bool {
-		testsState := s.testsState(st) && slices.ContainsFunc(s.operandsOf(st), isState)
+		testsState := decidesForService(st) && slices.ContainsFunc(s.stateFieldsOf(st), isState)
 		return testsState || (s.usesScope(st) && !mayPassOn(st))
 	}
 	ran := s.statementsAfter(d, to)
@@ -223,6 +223,7 @@ func (b *builder) findDroppedWrite() *finding {
 	}
 	life := b.lifeAt(server, d.At)
 	explainsLoss := func(v *version) bool {
+		// The server has had the value in this life, and so lost it later, or the write has taken effect elsewhere.
 		isOwn := v.server == server && span{life.begin, answer.answered}.has(v.at)
 		return (isOwn || b.groupOf(v.server) != b.groupOf(server)) && v.state.holds(b.lost.value)
 	}

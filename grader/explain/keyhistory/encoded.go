@@ -155,7 +155,8 @@ func copiesAll(loop *ast.RangeStmt, target string) bool {
 		x, isName := a.(*ast.Ident)
 		return isName && slices.Equal(exectrace.Names(b), []string{x.Name})
 	}
-	return ok && same(element.X, ast.NewIdent(target)) && same(element.Index, loop.Key) && same(store.Rhs[0], loop.Value)
+	fillsTarget := ok && same(element.X, ast.NewIdent(target))
+	return fillsTarget && same(element.Index, loop.Key) && same(store.Rhs[0], loop.Value)
 }
 
 // mustRestore reports whether a correct restore gives the scalar at p the value that it has in the original state.
@@ -183,10 +184,7 @@ func (c *restoreChecker) concernsFailure(p exectrace.Path) bool {
 	for i, step := range p {
 		isKey := step.Kind == exectrace.Key && slices.ContainsFunc(c.operations, func(o *operation) bool { return o.key == step.Name })
 		isClientID := step.Kind == exectrace.Index && len(step.Name) > maxNumber
-		isUnrelated := c.isOtherShard(p[:i+1])
-		if stalled {
-			isUnrelated = isClientID
-		}
+		isUnrelated := (stalled && isClientID) || (!stalled && c.isOtherShard(p[:i+1]))
 		if isKey || isUnrelated {
 			return false
 		}
@@ -200,8 +198,8 @@ func (c *restoreChecker) concernsFailure(p exectrace.Path) bool {
 // localPatterns returns the patterns (see patternOf) of the scalars that a goroutine other than the applier changes.
 func (r *run) localPatterns() map[string]bool {
 	local := map[string]bool{}
-	for _, st := range r.states {
-		if !st.Boot && r.storesKeys(st.Server) && !r.turnOf[st.At].ofApplier {
+	for st := range r.serviceUpdates() {
+		if !r.turnOf[st.At].ofApplier {
 			for _, d := range exectrace.Differences(st.Previous, st.Value) {
 				local[patternOf(d.Path)] = true
 			}

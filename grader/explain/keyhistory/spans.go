@@ -5,6 +5,8 @@ package keyhistory
 import (
 	"iter"
 	"math"
+
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
 )
 
 // A span holds the positions from `from` to `to`, including both.
@@ -39,6 +41,20 @@ func (r *run) deliveriesTo(server int, within span) iter.Seq[*delivery] {
 				continue
 			}
 			if !yield(d) {
+				return
+			}
+		}
+	}
+}
+
+// serviceUpdates lists the states that the servers of the key/value service reach after their starts, in order.
+func (r *run) serviceUpdates() iter.Seq[exectrace.State] {
+	return func(yield func(exectrace.State) bool) {
+		for _, st := range r.states {
+			if st.Boot || !r.storesKeys(st.Server) {
+				continue
+			}
+			if !yield(st) {
 				return
 			}
 		}

@@ -253,10 +253,7 @@ func (s *scope) findConfig() {
 	}
 	seen := map[arrival]bool{}
 	score := map[string]int{}
-	for _, st := range s.states {
-		if st.Boot || !s.storesKeys(st.Server) {
-			continue
-		}
+	for st := range s.serviceUpdates() {
 		exectrace.Compare(st.Previous, st.Value, func(p exectrace.Path, before, after *exectrace.Value) bool {
 			if !isConfig(after) {
 				return !p.Last().IsEntry() // a list or map holds several configurations, not the current one
