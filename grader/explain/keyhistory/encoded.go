@@ -58,9 +58,8 @@ func (r *run) inSameGoroutine(earlier, at int) bool {
 func (c *restoreChecker) findRestoreEnd(r *restore) int {
 	life, data := c.lifeAt(r.server, r.begin), string(c.Record(r.snapshot.at).More)
 	end := c.findBootRestore(r)
-	for _, d := range c.Log.Deliveries {
+	for d := range c.deliveriesTo(r.server, life.span()) {
 		switch {
-		case d.Server != r.server || d.At < life.begin || d.At >= life.end:
 		case d.At < end:
 			return -1
 		case d.Snapshot == data && d.Done >= r.begin:
@@ -79,10 +78,12 @@ func (c *restoreChecker) findRestoreEnd(r *restore) int {
 
 // isAhead reports whether a server has got later entries before the delivery of a snapshot.
 func (r *run) isAhead(snapshot *exectrace.Delivery) bool {
-	return slices.ContainsFunc(r.Log.Deliveries, func(d *exectrace.Delivery) bool {
-		sameReceiver := d.Server == snapshot.Server && d.Goroutine == snapshot.Goroutine
-		return sameReceiver && d.At < snapshot.At && d.Index > snapshot.Index
-	})
+	for d := range r.deliveriesTo(snapshot.Server, span{0, snapshot.At - 1}) {
+		if d.Goroutine == snapshot.Goroutine && d.Index > snapshot.Index {
+			return true
+		}
+	}
+	return false
 }
 
 // encodedFields returns the names of the server's fields that the function at a position, or its caller, encodes as
@@ -154,7 +155,8 @@ func copiesAll(loop *ast.RangeStmt, target string) bool {
 		x, isName := a.(*ast.Ident)
 		return isName && slices.Equal(exectrace.Names(b), []string{x.Name})
 	}
-	return ok && same(element.X, ast.NewIdent(target)) && same(element.Index, loop.Key) && same(store.Rhs[0], loop.Value)
+	fillsTarget := ok && same(element.X, ast.NewIdent(target))
+	return fillsTarget && same(element.Index, loop.Key) && same(store.Rhs[0], loop.Value)
 }
 
 // mustRestore reports whether a correct restore gives the scalar at p the value that it has in the original state.
@@ -182,7 +184,8 @@ func (c *restoreChecker) concernsFailure(p exectrace.Path) bool {
 	for i, step := range p {
 		isKey := step.Kind == exectrace.Key && slices.ContainsFunc(c.operations, func(o *operation) bool { return o.key == step.Name })
 		isClientID := step.Kind == exectrace.Index && len(step.Name) > maxNumber
-		if isKey || (stalled && isClientID) || (!stalled && c.isOtherShard(p[:i+1])) {
+		isUnrelated := (stalled && isClientID) || (!stalled && c.isOtherShard(p[:i+1]))
+		if isKey || isUnrelated {
 			return false
 		}
 	}
@@ -195,8 +198,8 @@ func (c *restoreChecker) concernsFailure(p exectrace.Path) bool {
 // localPatterns returns the patterns (see patternOf) of the scalars that a goroutine other than the applier changes.
 func (r *run) localPatterns() map[string]bool {
 	local := map[string]bool{}
-	for _, st := range r.states {
-		if !st.Boot && r.storesKeys(st.Server) && !r.turnOf[st.At].ofApplier {
+	for st := range r.serviceUpdates() {
+		if !r.turnOf[st.At].ofApplier {
 			for _, d := range exectrace.Differences(st.Previous, st.Value) {
 				local[patternOf(d.Path)] = true
 			}
