@@ -131,9 +131,12 @@ func (r *replay) placeOf(at int) string {
 // handler's last return statement or write to a non-local variable, or -1 if there is none.
 func (r *replay) findHandlerEnd(replied int) int {
 	inHandler := inHandlerOf(r.Record(replied))
-	return r.findInGoroutine(replied, func(s *statement) bool {
-		return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores())
-	})
+	ends := func(s *statement) bool { return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores()) }
+	at := r.findInGoroutine(replied, ends)
+	for at >= 0 && r.MayBeSkipped(at) {
+		at = r.findInGoroutine(at, ends)
+	}
+	return at
 }
 
 // formatChanges takes the goroutine that runs at the trace position `member`. It describes the variables that this
@@ -163,11 +166,22 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 			continue
 		}
 		text := fmt.Sprintf("S%d.%s %s→%s", server, name, before, after)
-		if w := r.findWriteOfChange(v, versions[last].At); w >= 0 && r.setting(v)(r.Statement(w)) {
+		if w := r.findWriteOfPart(v, name, versions[first-1:last+1]); w >= 0 && r.setting(v)(r.Statement(w)) {
 			text += " (" + r.placeOf(w) + ")"
 		}
 		texts = append(texts, text)
 		shown[v.List()] = true
 	}
 	return texts
+}
+
+// findWriteOfPart returns the last statement that changed the named part of v, such as "next.len" or "next[2]", between
+// the given versions. Later statements may have changed other parts.
+func (r *replay) findWriteOfPart(v variable, part string, versions []version) int {
+	for i := len(versions) - 1; i > 0; i-- {
+		if name, _, _ := r.Difference(v, versions[i-1], versions[i]); name == part {
+			return r.findWriteOfChange(v, versions[i].At)
+		}
+	}
+	return -1
 }

@@ -345,9 +345,15 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 		c.goStatements[i] = c.goStatementAt(b.Head)
 		c.inAssignment[i] = b.InAssignment
 		unlisted := func(s *Statement) bool { return s != nil && !listed[inFunction{b.Function, s}] }
+
+		var own []*Statement
 		for _, l := range b.Lines {
-			s := find(b, l)
-			if s == nil {
+			if s := find(b, l); s != nil {
+				own = append(own, s)
+			}
+		}
+		for _, s := range own {
+			if s.onlyLendsLine(own) {
 				continue
 			}
 

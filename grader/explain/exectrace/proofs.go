@@ -42,6 +42,29 @@ func (t *Trace) MayBeSkipped(at int) bool {
 	return t.FindInBlock(last, isPastJoin) >= 0
 }
 
+// onlyLendsLine reports whether s is in the body of an if statement, while its basic block also has the closing brace of
+// the function below it. The block then runs for both outcomes, and only has the line number of s. MayBeSkipped can't
+// notice that, because traces omit the brace.
+func (s *Statement) onlyLendsLine(block []*Statement) bool {
+	if s.Parent == nil {
+		return false
+	}
+	// If an else branch returns, the compiler does join the body with the code below.
+	branch, inIf := s.Parent.Node.(*ast.IfStmt)
+	if !inIf || branch.Else != nil {
+		return false
+	}
+	// Several return statements can share the code that ends the function.
+	if _, returns := s.Node.(*ast.ReturnStmt); returns {
+		return false
+	}
+
+	return slices.ContainsFunc(block, func(other *Statement) bool {
+		_, isBrace := other.Node.(*ast.EmptyStmt)
+		return isBrace && other.Function == s.Function && other.Node.Pos() >= branch.End()
+	})
+}
+
 // nextInGoroutine returns the statement that the goroutine at a position runs next, or nil.
 func (t *Trace) nextInGoroutine(at int) *Statement {
 	for next, last := at+1, t.GoroutineAt(at).Last; next <= last; next++ {

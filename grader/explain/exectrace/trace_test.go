@@ -59,6 +59,25 @@ func TestBlocksGetTheStatementsThatGoDoesNotList(t *testing.T) {
 
 // A server handles one event with two effects, such as saves (the entries of kind Recorded). It crashes after the
 // first effect. The statement between the two effects must not appear in the trace.
+func TestTheEndOfAFunctionIsNoPartOfItsLastBranch(t *testing.T) {
+	const source = `package a
+func (rf *Raft) raise(n int) {
+	if n > rf.commit {
+		rf.commit = n
+	}
+}`
+	c := Parse([]File{{Path: "a.go", Compiled: "a.go", Data: []byte(source)}})
+	store, brace := instrument.Line{File: "a.go", Line: 4}, instrument.Line{File: "a.go", Line: 6}
+	c.SetBlocks([]instrument.Block{{Lines: []instrument.Line{store}}, {Lines: []instrument.Line{store, brace}}})
+
+	if !slices.Contains(c.blocks[0], c.At("a.go", 4)) {
+		t.Error("the branch lacks its assignment")
+	}
+	if len(c.blocks[1]) > 0 {
+		t.Error("the block that ends the function has a statement, want none")
+	}
+}
+
 func TestCrashCutsOffTheRestOfAStep(t *testing.T) {
 	r := NewRecorder(parseSource(), 1, sim.Never, 1000)
 	r.pending = []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Ran}, {Kind: Recorded}, {Kind: Idle}}
