@@ -48,7 +48,7 @@ const (
 	// Exits is like Panics, for a statement that ended the program, such as a call of log.Fatal.
 	Exits Verb = "exits"
 	// Skips is the verb of a condition whose outcome kept a needed statement from running. Its object is the variable,
-	// the RPC or the channel of that statement.
+	// the RPC or the channel of that statement. The label also has that statement's line.
 	Skips Verb = "skips"
 )
 

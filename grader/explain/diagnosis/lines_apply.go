@@ -7,6 +7,7 @@ import (
 	"go/ast"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // isApply reports whether s sends on a channel of ApplyMsg.
@@ -64,6 +65,17 @@ func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 		return r.showAction(sends, jump)
 	}
 	return r.showAction(jump, r.skipHelpers(sends))
+}
+
+// showWrongSnapshotField is for a message on applyCh whose snapshot doesn't match its index. It returns the line that
+// set the index if the data belongs to the server's log, and otherwise the line that set the data.
+func (r *replay) showWrongSnapshotField(s *server, m applyMsg, at int) []Line {
+	digest, err := wire.ParseDigest(m.Data)
+	isDataRight := err == nil && int64(digest.Index) == r.stateAt(s.id, at).log.Base
+	if lines := r.showField(at, "SnapshotIndex"); isDataRight && lines != nil {
+		return lines
+	}
+	return r.showField(at, "Snapshot")
 }
 
 // showStuckCall returns the source lines that show how far a blocked call of Make or Start got. `called` is the index

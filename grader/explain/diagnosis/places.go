@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/place"
 	"github.com/raftlab/raftlab/grader/explain/roles"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // placeChange returns the statement that last changed v, or the given element of v, up to a position.
@@ -119,6 +120,15 @@ func (r *replay) placeRequestField(c *call, field string) *place.Place {
 
 func (r *replay) markRequestField(c *call, field string) placeFinder {
 	return func() *place.Place { return r.placeRequestField(c, field) }
+}
+
+// markOverstatedLog returns a placeFinder for a request for a vote that names an entry after the last one of its sender.
+func (r *replay) markOverstatedLog(c *call, last int64) placeFinder {
+	return func() *place.Place {
+		field := c.request.Index.Name()
+		return r.placeRequestField(c, field).Noting(i18n.Sprintf(
+			"the request says %d, but the log ends with entry %d", "请求里是 %d，但日志的最后一个条目是 %d", c.index(), last))
+	}
 }
 
 // findWrongSnapshotTerm looks for another term than `want` that a server has stored for the last entry of its snapshot.

@@ -4,11 +4,15 @@ package diagnosis
 // in the code that should have taken it. places.go explains the conventions.
 
 import (
+	"go/ast"
+	"go/token"
 	"regexp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/place"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // A search returns the last statement that matches a filter in some part of the trace, up to the position `to`.
@@ -40,7 +44,8 @@ func (r *replay) afterReplyUpTo(c *call, end int) search {
 	}
 }
 
-// placeSkip returns the last condition in a part of the trace that skipped a step.
+// placeSkip returns the last condition in a part of the trace that skipped a step. If that one is no place, an
+// earlier one isn't either: the needed step is more likely among those that were skipped last.
 func (r *replay) placeSkip(in search, step place.Step) *place.Place {
 	guards := step.Guards(r.Code)
 	isCandidate := func(s *statement) bool { return guards(s) && !onlyExcludesSelf(s) }
@@ -52,8 +57,8 @@ func (r *replay) placeSkip(in search, step place.Step) *place.Place {
 		if at = in(at-1, isCandidate); at < 0 {
 			break
 		}
-		if p := place.Skips(r.Trace, at, step); p != nil {
-			return p
+		if step.SkippedAt(r.Trace, at) != nil {
+			return place.Skips(r.Trace, at, step)
 		}
 	}
 	return nil
@@ -65,7 +70,17 @@ func onlyExcludesSelf(s *statement) bool {
 	return s.Uses("me") && !slices.ContainsFunc(s.Names, isOtherField)
 }
 
-func assignmentTo(v variable) place.Step { return place.Assignment(nameOf(v), nil) }
+// updateOf returns the step that gives v a computed value. A statement such as "rf.next[i] = 1" only resets or clamps v.
+func updateOf(v variable) place.Step {
+	return place.Assignment(nameOf(v), func(s *statement) bool {
+		n, ok := s.Node.(*ast.AssignStmt)
+		if !ok || n.Tok != token.ASSIGN {
+			return true
+		}
+		_, isLiteral := s.Assigns("." + nameOf(v)).(*ast.BasicLit)
+		return !isLiteral
+	})
+}
 
 // placeUpdate is for a variable that didn't get the value that it needs. It returns the assignment that gave it another
 // value, or else the condition that skipped the assignment.
@@ -73,13 +88,14 @@ func (r *replay) placeUpdate(in search, v variable) *place.Place {
 	if at := in(len(r.Marks), r.setting(v)); at >= 0 && !r.MayBeSkipped(at) {
 		return place.Assigns(r.Trace, at, nameOf(v))
 	}
-	return r.placeSkip(in, assignmentTo(v))
+	return r.placeSkip(in, updateOf(v))
 }
 
 // placeRefusal returns the statement that made the handler of c say no.
 func (r *replay) placeRefusal(c *call) *place.Place {
 	field := c.Reply().AnswerName
-	accepts := place.Assignment(field, func(s *statement) bool { return !r.assignsFalse(s, field) })
+	// A computed answer may be another refusal.
+	accepts := place.Assignment(field, func(s *statement) bool { return exectrace.Name(r.fieldValue(s, field)) == "true" })
 	if p := r.placeSkip(r.inHandler(c), accepts); p != nil {
 		return p
 	}
@@ -118,6 +134,26 @@ func (r *replay) markNextIndex(c *call) placeFinder {
 	return func() *place.Place { return r.placeUpdate(r.afterReplyUpTo(c, r.findNextRequest(c)), r.Named.Next) }
 }
 
+// markSameNextIndex is like markNextIndex, for a leader that repeats request c. An assignment explains that only if it
+// leaves the follower's nextIndex as it was.
+func (r *replay) markSameNextIndex(c *call) placeFinder {
+	return func() *place.Place {
+		p := r.markNextIndex(c)()
+		if p == nil || isSkip(p) {
+			return p
+		}
+
+		before := r.Version(c.From, r.Named.Next, c.Returned)
+		after := r.Version(c.From, r.Named.Next, max(r.findNextRequest(c), r.BlockEnd(p.At())))
+		if len(before.Value) != r.Servers || after.Element(c.To) != before.Element(c.To) {
+			return nil
+		}
+		return p.Noting(i18n.Sprintf("it stays %d for server %d", "服务器 %[2]d 的值仍是 %[1]d", after.Element(c.To), c.To))
+	}
+}
+
+func isSkip(p *place.Place) bool { return p != nil && p.Stored().Verb == grader.Skips }
+
 // leaderValue matches the value of a role variable in a leader, as in "rf.role = Leader" or "rf.isLeader = true".
 var leaderValue = regexp.MustCompile(`(?i)leader|^true$`)
 
@@ -135,10 +171,24 @@ func (r *replay) markVoteCount(c *call) placeFinder {
 // is the condition that the report quotes, or -1.
 func (r *replay) placeMissedCommit(ack *call, quoted int) *place.Place {
 	// The quoted execution may be a later one, which only handles a failed call. It counts if it does the same.
-	p := r.placeUpdate(r.afterReply(ack), r.Named.Commit)
-	inQuote := r.placeUpdate(r.onServer(ack.From, quoted, r.StepEnd(quoted)), r.Named.Commit)
+	p := r.placeLeaderCommit(r.afterReply(ack))
+	inQuote := r.placeLeaderCommit(r.onServer(ack.From, quoted, r.StepEnd(quoted)))
 	if p == nil || r.Statement(p.At()) == r.Statement(inQuote.At()) {
 		return inQuote
+	}
+	return p
+}
+
+// placeLeaderCommit is placeUpdate for the commit index of a leader. Other code assigns that variable too, for example
+// after a snapshot. So a condition counts only in a function that looks at the followers' matchIndex.
+func (r *replay) placeLeaderCommit(in search) *place.Place {
+	p := r.placeUpdate(in, r.Named.Commit)
+	if !isSkip(p) || r.Named.Match == "" {
+		return p
+	}
+	counters := r.FunctionsReaching(func(s *statement) bool { return s.Uses(nameOf(r.Named.Match)) })
+	if !counters[p.Stored().Function] {
+		return nil
 	}
 	return p
 }

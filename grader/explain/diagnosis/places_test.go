@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/roles"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -68,5 +70,43 @@ func TestAVoteForAnOldLogNamesAWrongSnapshotTerm(t *testing.T) {
 	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), voteForOldLog)
 	if want := "It has stored term 0 for the last entry of its snapshot."; !strings.Contains(strings.Join(said, ""), want) {
 		t.Errorf("got %q, want %q", said, want)
+	}
+}
+
+const progress = `package raft
+func (rf *Raft) lead() {
+	rf.next = make([]int, 3)
+	rf.next[1] = rf.last
+	if rf.next[1] < 1 {
+		rf.next[1] = 1
+	}
+	rf.mu.Unlock()
+}`
+
+// replayOfLead returns the replay of one call of lead. Its assignments leave rf.next at the given values.
+func replayOfLead(created, updated []int64) *replay {
+	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte(progress)}})
+	recorder := exectrace.NewRecorder(code, 3, sim.Never, 1000)
+	recorder.Write(0, map[variable][]int64{"next[]": nil})
+	recorder.Execute(0, "raft.go", 3)
+	recorder.Write(0, map[variable][]int64{"next[]": created})
+	recorder.Execute(0, "raft.go", 4)
+	recorder.Write(0, map[variable][]int64{"next[]": updated})
+	recorder.Execute(0, "raft.go", 5, 8)
+	return newReplay(recorder.Trace(), new(roles.Roles), nil, nil)
+}
+
+func TestANewLengthComesFromTheStatementThatChangedIt(t *testing.T) {
+	r := replayOfLead([]int64{0, 0, 0}, []int64{0, 4, 0})
+	got := strings.Join(r.formatChanges(0, 0, len(r.Marks)), ", ")
+	if want := "S0.next.len 0→3 (raft.go:3)"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAClampIsNoUpdate(t *testing.T) {
+	r := replayOfLead(nil, nil)
+	if updateOf("next[]").Guards(r.Code)(r.At("raft.go", 5)) {
+		t.Error("the condition of a clamp counts as the guard of an update")
 	}
 }

@@ -319,7 +319,7 @@ var wrongSnapshot = &rule{
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		if m.isWrongSnapshot() {
 			at := r.now
-			lines := func() []Line { return append(r.showField(at, "Snapshot"), r.showSnapshotUpdate(s, at)...) }
+			lines := func() []Line { return append(r.showWrongSnapshotField(s, m, at), r.showSnapshotUpdate(s, at)...) }
 			f := r.report(s, at, lines,
 				"Server %d hands its service %v as the snapshot up to index %d.",
 				"服务器 %d 把%v当作截至索引 %d 的快照交给了服务。", snapshotText(m.Data), m.index)

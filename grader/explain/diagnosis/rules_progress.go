@@ -75,7 +75,7 @@ var sameRequest = &rule{
 			f := r.report(s, r.now, r.blameNextIndex(c),
 				"Server %d sends its snapshot up to index %d again and again, although server %d has answered it.",
 				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", c.index(), c.To)
-			f.marking(r.markNextIndex(c)).withLink(s.id, c.To).delaying(follower)
+			f.marking(r.markSameNextIndex(c)).withLink(s.id, c.To).delaying(follower)
 			f.isHarmless = r.harmlessIfProgress(s, c)
 			f.hint = hintSnapshotReply
 			return
@@ -116,7 +116,7 @@ var sameRequest = &rule{
 				f.hint = hintSnapshotReply
 			}
 		} else { // the follower may be right to refuse, and then it is the leader that must go further back
-			f.marking(r.markNextIndex(c))
+			f.marking(r.markSameNextIndex(c))
 		}
 	},
 }

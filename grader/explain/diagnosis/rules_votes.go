@@ -130,7 +130,7 @@ func (r *replay) explainVoteForOldLog(f *finding, c *call) {
 		f.message = f.message.Add(i18n.Sprintf(" It has stored term %d for the last entry of its snapshot.",
 			"它为快照的最后一个条目记下的任期却是 %d。", stored))
 	case theirs.Known && c.namesEntry() && c.index() > theirs.Last():
-		f.marking(r.markRequestField(c, c.request.Index.Name()))
+		f.marking(r.markOverstatedLog(c, theirs.Last()))
 	default:
 		f.marking(r.markAcceptance(c))
 	}

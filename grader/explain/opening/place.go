@@ -49,6 +49,14 @@ func PlaceLine(p *grader.Place) *Line {
 // mark makes l the line of the place p.
 func (l *Line) mark(p *grader.Place) {
 	l.IsPlace, l.Panics = true, p.Verb == grader.Panics
+
+	// After a label such as "skips reply.Success = true", the condition's outcome would look like the assigned value.
+	outcome, values, _ := strings.Cut(l.Note.En, ", ")
+	if p.Verb == grader.Skips && slices.Contains([]string{"true", "false"}, outcome) {
+		l.Note, l.hasValues = i18n.Verbatim(values), values != ""
+		l.label(i18n.Sprintf("is %s, and %v", "为 %s，%v", outcome, p.Label))
+		return
+	}
 	l.label(p.Label)
 }
 

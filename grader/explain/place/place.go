@@ -57,6 +57,17 @@ func (p *Place) At() int {
 // Part returns a source position on the marked line, which need not be the first line of the statement.
 func (p *Place) Part() token.Pos { return p.part }
 
+// Noting returns p with a remark after its label, or nil if p is nil. The remark connects the statement with a sentence
+// about another action. The caller must have proven it.
+func (p *Place) Noting(remark i18n.Text) *Place {
+	if p == nil {
+		return nil
+	}
+	noted := *p
+	noted.stored.Label = i18n.Sprintf("%v; %v", "%v；%v", p.stored.Label, remark)
+	return &noted
+}
+
 func newPlace(t *exectrace.Trace, at int, part token.Pos, verb grader.Verb, object string, label i18n.Text) *Place {
 	file, line := t.Position(part)
 	return &Place{at: at, part: part, stored: grader.Place{

@@ -31,7 +31,9 @@ func (rf *Raft) store(n int) {
 }`
 
 // newRecorder returns a recorder for the source, in which the compiler has given every line an instruction.
-func newRecorder() *exectrace.Recorder {
+func newRecorder() *exectrace.Recorder { return recorderFor(source) }
+
+func recorderFor(source string) *exectrace.Recorder {
 	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Compiled: "a.go", Data: []byte(source)}})
 	var blocks []instrument.Block
 	for line := range strings.Count(source, "\n") {
@@ -72,12 +74,12 @@ func TestAVerbNeedsItsProof(t *testing.T) {
 		{"a return", [][]int{{11}, {12}, {15}}, Returns, 12, "12 returns true"},
 		{"a return that the code below follows", [][]int{{4}, {6}, {8}, {11}}, Returns, 6, ""},
 
-		{"a false condition", [][]int{{4}, {8}, {11}}, skips, 8, "8 skips the assignment to rf.commitIndex"},
-		{"an early return", [][]int{{4}, {5}, {6}}, skips, 4, "4 skips the assignment to rf.commitIndex"},
+		{"a false condition", [][]int{{4}, {8}, {11}}, skips, 8, "8 skips rf.commitIndex = n on line 9"},
+		{"an early return", [][]int{{4}, {5}, {6}}, skips, 4, "4 skips rf.commitIndex = n on line 9"},
 		{"a true condition", [][]int{{4}, {8}, {9}, {11}}, skips, 8, ""},
 		{"a condition before the deciding one", [][]int{{4}, {8}, {11}}, skips, 4, ""},
 		{"a condition at the end of the trace", [][]int{{4}, {8}}, skips, 8, ""},
-		{"a later call assigns", [][]int{{8}, {11}, {3}, {4}, {8}, {9}}, skips, 8, "8 skips the assignment to rf.commitIndex"},
+		{"a later call assigns", [][]int{{8}, {11}, {3}, {4}, {8}, {9}}, skips, 8, "8 skips rf.commitIndex = n on line 9"},
 	} {
 		recorder := newRecorder()
 		for _, lines := range c.blocks {
@@ -94,6 +96,67 @@ func TestAVerbNeedsItsProof(t *testing.T) {
 		}
 		if p := c.find(trace, -1); p != nil {
 			t.Errorf("%s: got %q for the position -1", c.name, describe(p))
+		}
+	}
+}
+
+const choices = `package a
+func (rf *Raft) become(role int) {
+	switch role {
+	case follower:
+		rf.timer.Reset(timeout)
+	case leader:
+		rf.role = leader
+	}
+}
+func (rf *Raft) answer(reply *Reply) {
+	if rf.isOld {
+		reply.OK = false
+		return
+	}
+	reply.OK = true
+}
+func (rf *Raft) advance(n int) {
+	if rf.isBehind {
+		rf.mu.Lock()
+		rf.next = n
+	} else {
+		rf.next = n + 1
+	}
+	if rf.hasHint {
+		rf.next = n
+		rf.next--
+	}
+	if rf.isLate {
+		rf.become(follower)
+	}
+	if rf.hasWon {
+		rf.become(leader)
+	}
+	rf.mu.Unlock()
+}`
+
+func TestAConditionSkipsOneCertainStatement(t *testing.T) {
+	accepts := Assignment("OK", func(s *exectrace.Statement) bool { return exectrace.Name(s.Assigns(".OK")) == "true" })
+	next, role := Assignment("next", nil), Assignment("role", nil)
+
+	for _, c := range []struct {
+		name string
+		ran  []int // begins with the condition
+		step Step
+		want string
+	}{
+		{"the variable gets another value", []int{11, 12, 13}, accepts, "11 skips reply.OK = true on line 15"},
+		{"a case below the one that matches", []int{6, 4, 5}, role, ""},
+		{"both branches have the step", []int{18, 19, 34}, next, ""},
+		{"the branch has different steps", []int{24, 28, 31, 34}, next, ""},
+		{"a call selects another case", []int{28, 31, 34}, role, ""},
+		{"a call selects the step's case", []int{31, 34}, role, "31 skips rf.role = leader on line 7"},
+	} {
+		recorder := recorderFor(choices)
+		recorder.Execute(0, "a.go", c.ran...)
+		if got := describe(Skips(recorder.Trace(), 0, c.step)); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
 }

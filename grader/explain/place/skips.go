@@ -3,10 +3,14 @@ package place
 // This file proves the verb "skips". The trace doesn't record the value of a condition, so the proof has two parts. The
 // source shows that some statements run only for one outcome, and that they lead to the needed step. The trace shows
 // that the goroutine got past the condition without running them.
+//
+// The label names the skipped statement, because a path may show another assignment to the same variable.
 
 import (
 	"go/ast"
 	"go/token"
+	"go/types"
+	"path"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
@@ -18,7 +22,8 @@ import (
 type Step struct {
 	// objectIn returns the variable, the RPC or the channel if s is such a statement, and otherwise "".
 	objectIn func(s *exectrace.Statement) string
-	label    func(object string) i18n.Text
+	// describe returns the words for such a statement, as in "reply.Success = true" or "the send on rf.applyCh".
+	describe func(s *exectrace.Statement) i18n.Text
 	// maxCalls is the number of calls through which a skipped statement may lead to the step. Without a limit, the
 	// condition that starts an election would skip everything that a leader does.
 	maxCalls int
@@ -34,9 +39,27 @@ func Assignment(field string, only func(*exectrace.Statement) bool) Step {
 		}
 		return name
 	}
-	return Step{objectIn: objectIn, maxCalls: 2, label: func(variable string) i18n.Text {
-		return i18n.Sprintf("skips the assignment to %s", "跳过了对 %s 的赋值", variable)
+	return Step{objectIn: objectIn, maxCalls: 2, describe: func(s *exectrace.Statement) i18n.Text {
+		if code := assignmentText(s, field); code != "" && code == shorten(code) {
+			return i18n.Verbatim(code)
+		}
+		return i18n.Sprintf("the assignment to %s", "对 %s 的赋值", objectIn(s))
 	}}
+}
+
+// assignmentText returns the part of s that assigns to a field, such as "reply.Success = true". It returns "" if that
+// part can't stand alone.
+func assignmentText(s *exectrace.Statement, field string) string {
+	target := types.ExprString(s.Target("." + field))
+	switch n := s.Node.(type) {
+	case *ast.IncDecStmt:
+		return target + n.Tok.String()
+	case *ast.AssignStmt:
+		if len(n.Lhs) == len(n.Rhs) && slices.Contains(n.Lhs, s.Target("."+field)) {
+			return target + " " + n.Tok.String() + " " + types.ExprString(s.Assigns("."+field))
+		}
+	}
+	return ""
 }
 
 // RPC returns the step that sends a request, such as "Raft.AppendEntries".
@@ -53,8 +76,8 @@ func RPC(method string) Step {
 		}
 		return shorten(method)
 	}
-	return Step{objectIn: objectIn, maxCalls: 4, label: func(method string) i18n.Text {
-		return i18n.Sprintf("skips sending %s", "跳过了 %s 的发送", method)
+	return Step{objectIn: objectIn, maxCalls: 4, describe: func(s *exectrace.Statement) i18n.Text {
+		return i18n.Sprintf("sending %s", "发送 %s 的语句", objectIn(s))
 	}}
 }
 
@@ -68,25 +91,61 @@ func ChannelSend(only func(*exectrace.Statement) bool) Step {
 		})
 		return channel
 	}
-	return Step{objectIn: objectIn, maxCalls: 2, label: func(channel string) i18n.Text {
-		return i18n.Sprintf("skips the send on %s", "跳过了向 %s 的发送", channel)
+	return Step{objectIn: objectIn, maxCalls: 2, describe: func(s *exectrace.Statement) i18n.Text {
+		return i18n.Sprintf("the send on %s", "向 %s 发送的语句", objectIn(s))
 	}}
 }
 
 // Skips returns the statement at a position if it is a condition that kept the goroutine from a step. That is an if
-// statement, a case of a switch, or the condition of a for statement.
+// statement, a case of a switch without a tag, or the condition of a for statement. The result is nil if the condition
+// skipped several different steps, because the trace doesn't tell which of them was needed.
 func Skips(t *exectrace.Trace, at int, step Step) *Place {
+	skipped := step.SkippedAt(t, at)
+	if skipped == nil {
+		return nil
+	}
+	what := step.describe(skipped[0])
+	if slices.ContainsFunc(skipped, func(s *exectrace.Statement) bool { return step.describe(s).En != what.En }) {
+		return nil
+	}
+
+	condition := t.Statement(at).Node.Pos()
+	file, line := t.Position(skipped[0].Node.Pos())
+	label := i18n.Sprintf("skips %v on line %d", "跳过了第 %[2]d 行：%[1]v", what, line)
+	if own, _ := t.Position(condition); own != file {
+		label = i18n.Sprintf("skips %v at %s:%d", "跳过了 %[2]s:%[3]d：%[1]v", what, path.Base(file), line)
+	}
+	return newPlace(t, at, condition, grader.Skips, step.objectIn(skipped[0]), label)
+}
+
+// SkippedAt returns the statements of this kind that the condition at a position provably kept from running, or nil.
+func (step Step) SkippedAt(t *exectrace.Trace, at int) []*exectrace.Statement {
 	condition := t.Statement(at)
 	if condition == nil || t.Marks[at].RunsInParent || t.MayBeSkipped(at) {
 		return nil
 	}
-
-	for _, b := range branchesOf(t.Code, condition) {
-		if object := step.findIn(t.Code, b.statements); object != "" && b.isSkipped(t, at, step) {
-			return newPlace(t, at, condition.Node.Pos(), grader.Skips, object, step.label(object))
-		}
+	if b, steps := step.guardedBy(t.Code, condition); steps != nil && b.isSkipped(t, at, step) {
+		return steps
 	}
 	return nil
+}
+
+// guardedBy returns the only branch of a condition that leads to the step, and the steps in it. A condition with a step
+// in both branches decides only which one is needed, so the result is then nil.
+func (step Step) guardedBy(code *exectrace.Code, condition *exectrace.Statement) (branch, []*exectrace.Statement) {
+	var only branch
+	var steps []*exectrace.Statement
+	for _, b := range branchesOf(code, condition) {
+		found := step.findIn(code, b.statements)
+		if found == nil {
+			continue
+		}
+		if steps != nil {
+			return branch{}, nil
+		}
+		only, steps = b, found
+	}
+	return only, steps
 }
 
 // Guards returns a filter for the conditions that can skip the step, according to the source. It narrows a search for
@@ -96,33 +155,61 @@ func (step Step) Guards(code *exectrace.Code) func(*exectrace.Statement) bool {
 	return func(s *exectrace.Statement) bool {
 		guards, isKnown := known[s]
 		if !isKnown {
-			hasStep := func(b branch) bool { return step.findIn(code, b.statements) != "" }
-			guards = slices.ContainsFunc(branchesOf(code, s), hasStep)
+			_, steps := step.guardedBy(code, s)
+			guards = steps != nil
 			known[s] = guards
 		}
 		return guards
 	}
 }
 
-// findIn returns the object of the step if the statements include or call one, and otherwise "".
-func (step Step) findIn(code *exectrace.Code, statements []*exectrace.Statement) string {
-	called := map[string]bool{}
+// findIn returns the steps among the statements. If there are none, it returns those that the fewest calls lead to.
+func (step Step) findIn(code *exectrace.Code, statements []*exectrace.Statement) (steps []*exectrace.Statement) {
+	seen := map[*exectrace.Statement]bool{}
 	for range step.maxCalls + 1 {
 		var next []*exectrace.Statement
 		for _, s := range statements {
-			if object := step.objectIn(s); object != "" {
-				return object
+			if step.objectIn(s) != "" {
+				steps = append(steps, s)
 			}
 			for _, call := range s.Calls {
-				if name := exectrace.Callee(call); !called[name] {
-					called[name] = true
-					next = append(next, bodyOf(code, name)...)
+				for _, inner := range bodyOf(code, exectrace.Callee(call)) {
+					if !seen[inner] && !isForOtherArgument(inner, call) {
+						seen[inner] = true
+						next = append(next, inner)
+					}
 				}
 			}
 		}
+		if steps != nil {
+			break
+		}
 		statements = next
 	}
-	return ""
+	return steps
+}
+
+// isForOtherArgument reports whether s is in a case of a switch over a parameter, and the call doesn't pass that case's
+// constant. For example, become(follower) doesn't lead to the statements under "case leader:".
+func isForOtherArgument(s *exectrace.Statement, call *ast.CallExpr) bool {
+	isPassed := func(constant ast.Expr) bool {
+		return slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return types.ExprString(e) == types.ExprString(constant) })
+	}
+	for ; s != nil; s = s.Parent {
+		clause, ok := s.Node.(*ast.CaseClause)
+		if ok && slices.Contains(exectrace.Names(s.Function.Type.Params), exectrace.Name(tagOf(s))) {
+			return !slices.ContainsFunc(clause.List, isPassed)
+		}
+	}
+	return false
+}
+
+// tagOf returns the expression with which a case of a switch is compared, or nil.
+func tagOf(clause *exectrace.Statement) ast.Expr {
+	if head, ok := clause.Parent.Node.(*ast.SwitchStmt); ok {
+		return head.Tag
+	}
+	return nil
 }
 
 // A branch is the code that runs for only one outcome of a condition.
@@ -150,6 +237,10 @@ func branchesOf(code *exectrace.Code, condition *exectrace.Statement) []branch {
 	case *ast.ForStmt:
 		return []branch{{statements: between(n.Body.Pos(), n.End())}}
 	case *ast.CaseClause:
+		// The compiler compares a tag with the cases in any order, so the trace lists cases below the one that matched.
+		if _, isPlain := condition.Parent.Node.(*ast.SwitchStmt); !isPlain || tagOf(condition) != nil {
+			return nil
+		}
 		return []branch{{statements: between(n.Colon, n.End())}}
 	case *ast.IfStmt:
 		body, otherwise := between(n.Body.Pos(), n.Body.End()), between(n.Body.End(), n.End())

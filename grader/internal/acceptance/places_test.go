@@ -7,12 +7,14 @@ package acceptance
 import (
 	"errors"
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/tracer"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -220,6 +222,17 @@ func TestFalsePlacesAreRejected(t *testing.T) {
 		}
 		return first
 	}
+	// skipping returns the first execution of a condition, with a label that names the first assignment to the object in
+	// the function `in`.
+	skipping := func(function, text, in, object string) grader.Place {
+		p, t := firstRun(function, text, grader.Skips, object), traces[0]
+		steps := filter(t.Statements, func(s *exectrace.Statement) bool {
+			return s.Function.Name.Name == in && slices.Contains(t.targetsOf(headerOf(s.Node)), object)
+		})
+		file, line := t.Position(steps[0].Node.Pos())
+		p.Label.En = fmt.Sprintf("skips the assignment to %s at %s:%d", object, path.Base(file), line)
+		return p
+	}
 	check := func(p grader.Place) error { return traces[p.Server].checkPlace(p) }
 
 	truths := []grader.Place{
@@ -227,7 +240,7 @@ func TestFalsePlacesAreRejected(t *testing.T) {
 		firstRun("startElection", "if !rf.peers[peer].Call(", grader.Sends, "Raft.RequestVote"),
 		firstRun("applier", "rf.applyCh <- ", grader.Sends, "rf.applyCh"),
 		firstRun("upToDate", "return lastIndex", grader.Returns, "lastIndex >= rf.lastIndex()"),
-		firstRun("startElection", "if votes > ", grader.Skips, "rf.matchIndex"),
+		skipping("startElection", "if votes > ", "becomeLeader", "rf.matchIndex"),
 	}
 	for _, truth := range truths {
 		if err := check(truth); err != nil {
@@ -257,9 +270,9 @@ func TestFalsePlacesAreRejected(t *testing.T) {
 
 	// These statements ran on that server at that time, but did something else.
 	for _, lie := range []grader.Place{
-		firstRun("RequestVote", "if args.Term < ", grader.Skips, "rf.votedFor"), // the first request gets the vote
-		firstRun("RequestVote", "if args.Term > ", grader.Skips, "rf.currentTerm"),
-		firstRun("RequestVote", "if args.Term > ", grader.Skips, "rf.commitIndex"),
+		skipping("RequestVote", "if args.Term < ", "RequestVote", "rf.votedFor"), // the first request gets the vote
+		skipping("RequestVote", "if args.Term > ", "becomeFollower", "rf.currentTerm"),
+		skipping("RequestVote", "if args.Term > ", "AppendEntries", "rf.commitIndex"),
 		firstRun("RequestVote", "rf.persist()", grader.Panics, ""),
 		firstRun("RequestVote", "rf.persist()", grader.Exits, ""),
 	} {
@@ -282,6 +295,36 @@ func TestFalsePlacesAreRejected(t *testing.T) {
 		omission.What.En = fmt.Sprintf("%s returns without %s %s.", o.function, o.verb, o.variable)
 		if err := c.checkOmission(run, omission, 0, run.Virtual); (err == nil) != o.isTrue {
 			t.Errorf("%s Got the error %v, want the sentence to be %t", omission.What.En, err, o.isTrue)
+		}
+	}
+}
+
+func TestASkipMustNameAStatementThatItsConditionDecides(t *testing.T) {
+	const source = `package a
+func (rf *Raft) answer(kind int) {
+	switch kind {
+	case old:
+		reply.OK = false
+	case current:
+		reply.OK = true
+	}
+}`
+	for _, c := range []struct {
+		ran    []int // begins with the marked line
+		label  string
+		isTrue bool
+	}{
+		{[]int{4, 6, 7}, "skips reply.OK = false on line 5", true},
+		{[]int{4, 6, 7}, "skips reply.OK = true on line 5", false},
+		{[]int{4, 6, 7}, "skips reply.OK = true on line 7", false},
+		{[]int{4, 6, 7}, "skips the assignment to reply.OK", false},
+		{[]int{6, 4, 5}, "skips reply.OK = true on line 7", false}, // the compiler has reordered the comparisons
+	} {
+		code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(source)}})
+		recorder := exectrace.NewRecorder(code, 1, sim.Never, 1000)
+		recorder.Execute(0, "a.go", c.ran...)
+		if err := (rawTrace{recorder.Trace()}).checkSkips(0, "reply.OK", c.label); (err == nil) != c.isTrue {
+			t.Errorf("line %d %s: got the error %v, want the label to be %t", c.ran[0], c.label, err, c.isTrue)
 		}
 	}
 }

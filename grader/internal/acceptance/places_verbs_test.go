@@ -9,7 +9,10 @@ import (
 	"go/ast"
 	"go/types"
 	"iter"
+	"path"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -26,7 +29,7 @@ var errNoRequest = errors.New("the goroutine sends no request afterward")
 func (t rawTrace) checkPlace(p grader.Place) error {
 	check := map[grader.Verb]func(at int, object string) error{
 		grader.Assigns: t.checkAssigns, grader.Sends: t.checkSends, grader.Returns: t.checkReturns,
-		grader.Skips: t.checkSkips,
+		grader.Skips: func(at int, object string) error { return t.checkSkips(at, object, p.Label.En) },
 	}[p.Verb]
 	if check == nil {
 		return fmt.Errorf("no check knows the verb %s", p.Verb)
@@ -146,19 +149,66 @@ func (t rawTrace) checkReturns(at int, object string) error {
 	return nil
 }
 
+// skippedStep matches a label that names the skipped statement. The groups are its code, its file and its line.
+var skippedStep = regexp.MustCompile(`^skips (?:the .*|sending .*|(.*)) (?:on line |at (\S+):)(\d+)$`)
+
+// isNamedIn reports whether the label of a condition names the statement s.
+func (t rawTrace) isNamedIn(label string, condition, s *exectrace.Statement) bool {
+	m := skippedStep.FindStringSubmatch(label)
+	if m == nil {
+		return false
+	}
+	own, _ := t.Position(condition.Node.Pos())
+	file, line := t.Position(s.Node.Pos())
+	isInFile := m[2] == path.Base(file) || (m[2] == "" && file == own)
+	return isInFile && m[3] == strconv.Itoa(line) && (m[1] == "" || slices.Contains(assignmentsOf(s.Node), m[1]))
+}
+
+// assignmentsOf returns each part of an assignment by itself: "a = 1" and "b = 2" for "a, b = 1, 2".
+func assignmentsOf(s ast.Stmt) (texts []string) {
+	switch s := s.(type) {
+	case *ast.IncDecStmt:
+		return []string{types.ExprString(s.X) + s.Tok.String()}
+	case *ast.AssignStmt:
+		for i, value := range s.Rhs {
+			texts = append(texts, fmt.Sprintf("%s %v %s", types.ExprString(s.Lhs[i]), s.Tok, types.ExprString(value)))
+		}
+	}
+	return texts
+}
+
 // checkSkips checks that one outcome of a condition leads to a step with the object, that the goroutine had the other
-// outcome, and that it didn't take such a step anyway.
-func (t rawTrace) checkSkips(at int, object string) error {
+// outcome, and that it didn't take that step anyway. The label must name the step, because others may have its object.
+func (t rawTrace) checkSkips(at int, object, label string) error {
 	condition := t.Statement(at)
-	isStep := func(nodes []ast.Node) bool {
+	hasObject := func(s *exectrace.Statement) bool {
+		nodes := headerOf(s.Node)
 		return includesObject(slices.Concat(t.targetsOf(nodes), channelsOf(nodes), stringArgumentsOf(nodes)), object)
 	}
-	leadsToStep := func(s *exectrace.Statement) bool { return isStep(t.withCallees(headerOf(s.Node))) }
+	steps := filter(filter(t.Statements, hasObject), func(s *exectrace.Statement) bool {
+		return t.isNamedIn(label, condition, s)
+	})
+	if len(steps) == 0 {
+		return fmt.Errorf("the label %q names no statement with that object", label)
+	}
+	leadsToStep := func(s *exectrace.Statement) bool {
+		return s == steps[0] || slices.Contains(t.withCallees(headerOf(s.Node)), ast.Node(steps[0].Node))
+	}
 
 	ran := t.executionAround(at)
-	if i := slices.IndexFunc(ran, func(s *exectrace.Statement) bool { return isStep(headerOf(s.Node)) }); i >= 0 {
-		file, line := t.Position(ran[i].Node.Pos())
-		return fmt.Errorf("the goroutine goes on to %s:%d", file, line)
+	code := skippedStep.FindStringSubmatch(label)[1]
+	for _, s := range filter(ran, hasObject) {
+		// Only a label with code tells the step from another assignment to the same variable.
+		if code == "" || slices.Contains(assignmentsOf(s.Node), code) {
+			file, line := t.Position(s.Node.Pos())
+			return fmt.Errorf("the goroutine goes on to %s:%d", file, line)
+		}
+	}
+	isInEarlierCase := func(s *exectrace.Statement) bool {
+		return !s.IsCase() && sourceSpan{condition.Parent.Node.Pos() + 1, condition.Node.Pos()}.contains(s.Node)
+	}
+	if condition.IsCase() && slices.ContainsFunc(ran, isInEarlierCase) {
+		return errors.New("an earlier case matches, so this one decides nothing")
 	}
 
 	err := errors.New("no such step depends on this statement")
