@@ -193,7 +193,8 @@ func (step Step) findIn(code *exectrace.Code, statements []*exectrace.Statement)
 // constant. For example, become(follower) doesn't lead to the statements under "case leader:".
 func isForOtherArgument(s *exectrace.Statement, call *ast.CallExpr) bool {
 	isPassed := func(constant ast.Expr) bool {
-		return slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return types.ExprString(e) == types.ExprString(constant) })
+		name := types.ExprString(constant)
+		return slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return types.ExprString(e) == name })
 	}
 	for ; s != nil; s = s.Parent {
 		clause, ok := s.Node.(*ast.CaseClause)
