@@ -135,7 +135,7 @@ func (r *replay) markNextIndex(c *call) placeFinder {
 }
 
 // markSameNextIndex is like markNextIndex, for a leader that repeats request c. An assignment explains that only if it
-// leaves the follower's nextIndex as it was.
+// leaves the follower's nextIndex as it was, or sets it back to where c began.
 func (r *replay) markSameNextIndex(c *call) placeFinder {
 	return func() *place.Place {
 		p := r.markNextIndex(c)()
@@ -145,10 +145,17 @@ func (r *replay) markSameNextIndex(c *call) placeFinder {
 
 		before := r.Version(c.From, r.Named.Next, c.Returned)
 		after := r.Version(c.From, r.Named.Next, max(r.findNextRequest(c), r.BlockEnd(p.At())))
-		if len(before.Value) != r.Servers || after.Element(c.To) != before.Element(c.To) {
-			return nil
+		next := after.Element(c.To)
+		switch {
+		case len(before.Value) != r.Servers:
+			return nil // the elements may not stand for servers
+		case next == before.Element(c.To):
+			return p.Noting(i18n.Sprintf("it stays %d for server %d", "服务器 %[2]d 的值仍是 %[1]d", next, c.To))
+		case c.Refused() && next == c.index()+1:
+			return p.Noting(i18n.Sprintf("it becomes %d, where the refused request began",
+				"它变成 %d，正是被拒绝的请求的起点", next))
 		}
-		return p.Noting(i18n.Sprintf("it stays %d for server %d", "服务器 %[2]d 的值仍是 %[1]d", after.Element(c.To), c.To))
+		return nil
 	}
 }
 
