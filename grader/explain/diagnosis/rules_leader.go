@@ -53,8 +53,9 @@ var wrongRequest = &rule{
 			return
 		}
 
-		aboveOwn := r.Named.Commit != "" && c.commit() > r.Number(s.id, r.Named.Commit, r.now)
-		if r.SameIndexes && aboveOwn && r.lacksMajority(s, leader, c.commit()) {
+		isComparable := r.SameIndexes && r.Named.Commit != "" && !r.CommitIsAhead
+		aboveOwn := c.commit() > r.Number(s.id, r.Named.Commit, r.now)
+		if isComparable && aboveOwn && r.lacksMajority(s, leader, c.commit()) {
 			r.report(s, r.now, func() []Line { return r.showRequestField(c, commit.Name()) },
 				"Server %d sends %s %d, although no majority has that entry.",
 				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit(),

@@ -52,6 +52,12 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	r.Match, named.Match = all.lists(matchNames.likely...).confirm(minMatchAgreement, seen.matches)
 	r.inferRole(all.numbers(roleNames.likely...), seen.roles)
 
+	// Agreeing with leaderCommit shows only that the variable is sent, not which entry its value means.
+	r.CommitIsAhead = slices.ContainsFunc(seen.boots, func(s sample) bool { return s.valueOf(named.Commit) > 0 })
+	if r.CommitIsAhead {
+		r.Commit = ""
+	}
+
 	// These variables can't be compared with the servers' visible behavior. Take them from r.Layout, which describes
 	// how the log is stored, or guess them from their names.
 	named.Applied = all.numbers(appliedNames.likely...).first()

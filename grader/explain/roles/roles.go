@@ -31,6 +31,9 @@ type Roles struct {
 	Layout                          Layout
 	// SameIndexes is set if log indexes in messages equal the indexes that Start returns.
 	SameIndexes bool
+	// CommitIsAhead is set if the likely commitIndex starts above 0. It may then mean the next entry to commit, and so
+	// may leaderCommit. Neither shows that an entry is committed, and Commit is "".
+	CommitIsAhead bool
 
 	// Named holds a best guess for each part of Raft's state: the confirmed variable if there is one, or else the
 	// variable with the most likely name. Use these guesses only to find relevant source lines, never as evidence of a
@@ -44,7 +47,9 @@ type Roles struct {
 // Complete reports whether enough variables are identified that tracing more runs is unlikely to help.
 func (r *Roles) Complete() bool {
 	elections := r.Term != "" && r.Role != ""
-	replication := r.logKnown && r.Commit != "" && r.Match != ""
+	// More runs can't confirm indexes that count in another way.
+	indexes := r.CommitIsAhead || (r.Commit != "" && r.Match != "")
+	replication := r.logKnown && indexes
 	return elections && (replication || !r.anyAccepted)
 }
 

@@ -4,6 +4,8 @@ package roles
 // samples with the servers' variables.
 
 import (
+	"slices"
+
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -34,6 +36,7 @@ type samples struct {
 	applied       []sample // the indexes delivered on applyCh
 	matches       []sample // the index of the last entry of each successful AppendEntries request
 	entries       []entrySample
+	boots         []sample // the first return from Make in each run, when nothing is committed; the value is 0
 
 	// These fields count sent entries. sameIndexes counts an entry if the message gives it the same index as Start
 	// did, and otherIndexes counts the rest.
@@ -56,6 +59,11 @@ func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
 			known[key] = true
 			*list = append(*list, s)
 		}
+	}
+
+	// A server's variables are first read when Make returns.
+	if at := slices.IndexFunc(t.Marks, func(m exectrace.Mark) bool { return m.Kind == exectrace.Wrote }); at >= 0 {
+		all.boots = append(all.boots, sample{Trace: t, server: int(t.Marks[at].Server), at: t.BlockEnd(at)})
 	}
 
 	calls := schema.NewCalls(messageSchema)
