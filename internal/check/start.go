@@ -69,12 +69,7 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	// two leaders, which recordLeader reports below. Otherwise, only the result of Start is wrong.
 	if l, ok := c.leaders[r.Term]; ok && l != r.Node && !(s.leader && s.term == r.Term) {
 		c.recordIndexAlone(r, cmd)
-		v := c.violateCheck(tester.StartTerm, r, StartContract, l, i18n.Sprintf(
-			"Start(%s) on server %d returned isLeader = true for term %d, but the leader of that term is server %d",
-			"服务器 %[2]d 上的 Start(%[1]s) 对任期 %[3]d 返回 isLeader = true，但该任期的领导者是服务器 %[4]d",
-			cmdText, r.Node, r.Term, l))
-		v.Expected = i18n.Verbatim("isLeader = false")
-		v.Found = i18n.Verbatim("isLeader = true")
+		c.reportClaimedTerm(r, s, cmdText, l)
 		return
 	}
 	// If the run tolerates wrong terms from Start, trust only a term that GetState confirms. A wrong one would later look
@@ -119,6 +114,27 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		}
 	}
 	c.checkAppliedIndexes(r, cmd, cmdText)
+}
+
+// reportClaimedTerm reports a result of Start with a term that another server has claimed. That server need not lead
+// the term, because its claim may be a wrong result of Start too.
+func (c *Checker) reportClaimedTerm(r *sim.Record, s *server, cmdText string, other int) {
+	if s.leader { // the server may be right to accept the command, so only the term is wrong
+		v := c.violateCheck(tester.StartTerm, r, StartContract, other, i18n.Sprintf(
+			"Start(%s) on server %d returned term %d, but its GetState says that it leads term %d",
+			"服务器 %[2]d 上的 Start(%[1]s) 返回了任期 %[3]d，但它的 GetState 表明它是任期 %[4]d 的领导者",
+			cmdText, r.Node, r.Term, s.term))
+		v.Expected = i18n.Sprintf("term %d", "任期 %d", s.term)
+		v.Found = i18n.Sprintf("term %d", "任期 %d", r.Term)
+		return
+	}
+
+	v := c.violateCheck(tester.StartTerm, r, StartContract, other, i18n.Sprintf(
+		"Start(%s) on server %d returned isLeader = true for term %d, but server %d has claimed to lead that term",
+		"服务器 %[2]d 上的 Start(%[1]s) 对任期 %[3]d 返回 isLeader = true，但服务器 %[4]d 已自称该任期的领导者",
+		cmdText, r.Node, r.Term, other))
+	v.Expected = i18n.Verbatim("isLeader = false")
+	v.Found = i18n.Verbatim("isLeader = true")
 }
 
 // recordIndexAlone records the index from a result of Start whose term is wrong, in case the run continues. Without

@@ -62,7 +62,7 @@ var startResult = &rule{
 				"Server %d puts a command at index %d of its log, but Start returns index %d.",
 				"服务器 %d 把命令放在日志的索引 %d，Start 却返回索引 %d。", index, c.Index,
 			).marking(r.markStartResult(c)).isHarmless = func() bool { return r.renumbers }
-		case r.Term != "" && r.misreportsTerm(s, c, r.Term):
+		case r.Term != "" && r.neverHadDuring(s, c, r.Term, c.Term):
 			// A lab may tolerate a wrong term, so it explains only a failure at this very call.
 			returned := r.Time(r.now)
 			r.report(s, r.now, r.blameStartResult(c), "On server %d, Start returns term %d, but %s is %d.",
@@ -77,17 +77,17 @@ var startResult = &rule{
 	},
 }
 
-// misreportsTerm reports whether a call of Start returned a term that the variable v of s never had during the call.
-func (r *replay) misreportsTerm(s *server, c *start, v variable) bool {
-	return c.Term < r.Number(s.id, v, c.Called) || c.Term > r.Number(s.id, v, c.Returned)
+// neverHadDuring reports whether the variable v of s never held the given term during a call of Start.
+func (r *replay) neverHadDuring(s *server, c *start, v variable, term int64) bool {
+	return term < r.Number(s.id, v, c.Called) || term > r.Number(s.id, v, c.Returned)
 }
 
-// mayMisreportTerm is like misreportsTerm, but also accepts weaker evidence.
-func (r *replay) mayMisreportTerm(s *server, c *start) bool {
+// mayBeWrongTerm reports whether a term, which a call of Start returned or gave its entry, may not be that of s.
+func (r *replay) mayBeWrongTerm(s *server, c *start, term int64) bool {
 	if v := r.Named.Term; v != "" {
-		return r.misreportsTerm(s, c, v)
+		return r.neverHadDuring(s, c, v, term)
 	}
-	return c.Term != s.reportedTerm
+	return term != s.reportedTerm
 }
 
 // The rule `uncommitted` finds the source lines that applied an entry before it was committed. It fires for every
@@ -190,7 +190,8 @@ var wrongCommand = &rule{
 // `at` is the index in the execution trace at which s sent or accepted c.
 func (r *replay) findUnapplied(s *server) (c *call, at int) {
 	i := slices.IndexFunc(s.commitNotices, func(c *call) bool { return committedBy(c) > s.applied })
-	if i < 0 || !r.SameIndexes || s.servicePaused {
+	commitsAreKnown := r.SameIndexes && !r.CommitIsAhead
+	if i < 0 || !commitsAreKnown || s.servicePaused {
 		return nil, 0
 	}
 

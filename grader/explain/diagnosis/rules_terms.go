@@ -224,8 +224,8 @@ var notLeader = &rule{
 		if r.skipRules || term < c.Term || !r.isUnelected(s, term) || s.claimedTerms[term] {
 			return
 		}
-		if !located && r.mayMisreportTerm(s, c) {
-			return // the server may be a proper leader, which the rule startResult covers
+		if r.mayBeWrongTerm(s, c, term) {
+			return // the server may be a proper leader, which the rules startResult and wrongEntry cover
 		}
 
 		lines := func() []Line {

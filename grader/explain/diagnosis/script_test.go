@@ -71,7 +71,10 @@ func entries(index int64, terms ...int64) (list []entry) {
 func snapshotOf(index int64) []byte { return wire.Digest{Index: uint64(index)}.Append(nil) }
 
 // newScript returns a script with three running servers. Its source code runs only if a test calls Execute.
-func newScript() *script {
+func newScript() *script { return newScriptFrom(variables{vote: -1}) }
+
+// newScriptFrom is like newScript, but the servers start with the given values.
+func newScriptFrom(initial variables) *script {
 	const source = `package raft
 		func Make() {}
 		func Start() {}
@@ -79,7 +82,7 @@ func newScript() *script {
 	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte(source)}})
 	s := &script{Recorder: exectrace.NewRecorder(code, 3, sim.Never, 1_000_000)}
 	for n := range 3 {
-		s.disk[n].vote = -1
+		s.disk[n] = initial
 		s.boot(n, nil)
 	}
 	return s
