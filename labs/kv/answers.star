@@ -47,7 +47,7 @@ def check_answers(c, servers):
 
     g = c.get(0, "a")
     c.expect(g.value == "x", "Lost Update", text("a Put had returned, but a later Get doesn't show it", "Put 已经返回，但之后的 Get 看不到它"), expected = "x", found = g.value)
-    c.expect(not c.versions or g.version == 1, "Linearizability", text("a new key doesn't have version 1", "新键的版本不是 1"), expected = "1", found = str(g.version))
+    c.expect(not c.versions or g.version == 1, "Linearizability", text("Get did not return version 1 for a new key", "Get 返回的新键的版本不是 1"), expected = "1", found = str(g.version))
     c.append(0, "a", "z")
     g = c.get(0, "a")
     c.expect(g.value == "xz", "Lost Update", text("an Append had returned, but a later Get doesn't show it", "Append 已经返回，但之后的 Get 看不到它"), expected = "xz", found = g.value)

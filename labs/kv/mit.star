@@ -49,6 +49,6 @@ def check_version(c, contest, version, exact):
     ok, maybe = contest.results["OK"], contest.results["ErrMaybe"]
     most = ok if exact else ok + maybe # A Put that returned ErrMaybe may have succeeded.
     c.expect(ok <= version and version <= most, "Linearizability",
-        text("the key's version doesn't match the number of successful Puts", "键的版本与成功的 Put 的次数不符"),
+        text("the version that Get returned doesn't match the number of successful Puts", "Get 返回的版本与成功的 Put 的次数不符"),
         expected = text("each Put that raises the version returns OK, or ErrMaybe after a fault", "每个提高版本的 Put 都返回 OK，发生故障后也可以返回 ErrMaybe"),
         found = text("version %d; %d Puts returned OK, and %d ErrMaybe", "版本为 %d；%d 次 Put 返回 OK，%d 次返回 ErrMaybe", version, ok, maybe))

@@ -138,7 +138,7 @@ def read_appends(c, plan, client, key, writer):
     value = c.get(client, key, within = plan.within).value
     want = "".join(writer.written)
     c.expect(plan.random_keys or value == want, "Linearizability",
-        text("only client %d writes the key, but the key doesn't have the value that this client wrote last", "这个键只有客户端 %d 会写，但它的值不是该客户端最后写入的值", writer.client),
+        text("only client %d writes the key, but Get did not return what this client has written", "这个键只有客户端 %d 会写，但 Get 返回的不是该客户端写入的内容", writer.client),
         expected = want, found = value)
 
 def new_clerks(c, plan):

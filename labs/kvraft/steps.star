@@ -49,5 +49,5 @@ def check_speed(c):
     value = c.get(0, "k").value
     want = str(n - 1) if c.versions else "".join([",%d" % k for k in range(n)])
     c.expect(value == want, "Lost Update",
-        text("the last write had returned, but its value is missing", "最后一次写入已经返回，但它的值不在"),
+        text("the last write had returned, but a later Get doesn't show it", "最后一次写入已经返回，但之后的 Get 看不到它"),
         expected = want, found = value)

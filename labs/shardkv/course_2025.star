@@ -28,7 +28,7 @@ def check(c, known):
         c.expect(
             (got.err, got.value, got.version) == ("OK", value, 1),
             "Lost Update",
-            text("key %s doesn't have the value and version from its only Put", "键 %s 的值和版本与唯一一次 Put 写入的不符", key),
+            text("Get of key %s did not return the value and version from its only Put", "Get 返回的键 %s 的值和版本与唯一一次 Put 写入的不符", key),
             expected = "%r, 1, OK" % value,
             found = "%r, %d, %s" % (got.value, got.version, got.err),
         )
