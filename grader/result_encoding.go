@@ -30,8 +30,10 @@ type EncodingRow struct {
 	Encoded string `json:"encoded,omitempty"`
 	Value   string `json:"value,omitempty"`
 
-	// Decoded is the argument of Decode, such as &vote. After a Decode call has failed, the later ones may not have run.
+	// Decoded is the argument of Decode, such as &vote.
 	Decoded string `json:"decoded,omitempty"`
+	// Skipped is set if the Decode call certainly didn't run, because an earlier one had failed.
+	Skipped bool `json:"skipped,omitempty"`
 	// Assigned lists the server's variables that then received the argument's value, as far as they are known.
 	Assigned []string `json:"assigned,omitempty"`
 

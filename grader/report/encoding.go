@@ -30,6 +30,9 @@ func (r *Report) writeEncoding(f *grader.Failure) {
 	}}
 	for i, row := range e.Rows {
 		decoded := row.Decoded
+		if row.Skipped {
+			decoded += " " + r.tr("(didn't run)", "（未执行）")
+		}
 		if row.Assigned != nil {
 			decoded += " " + r.glyph.arrow + " " + strings.Join(row.Assigned, ", ")
 		}

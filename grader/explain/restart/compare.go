@@ -33,7 +33,7 @@ func (r *Restart) Compare(persistent []variable) *grader.Encoding {
 			shown.Encoded, shown.Value = row.encode.String(), row.value.Brief(valueWidth)
 		}
 		if row.decode != nil {
-			shown.Decoded = row.decode.String()
+			shown.Decoded, shown.Skipped = row.decode.String(), r.neverRan(row.decode)
 		}
 		// After an error, a variable may hold a value that was never decoded.
 		if r.decodeError == "" {
@@ -159,19 +159,36 @@ var decodeErrorParts = regexp.MustCompile(`(?s)^Decode\((.*?)\): (.*)`)
 // packageName matches the qualifier in a type such as []raft.Entry.
 var packageName = regexp.MustCompile(`\w+\.`)
 
-// findFailedDecode returns the row whose Decode call failed first, or -1 if none failed or the row is uncertain. The
-// error tells only the type of the call's argument.
+// findFailedDecode returns the row whose Decode call failed first, or -1 if none failed or the row is uncertain.
 func (r *Restart) findFailedDecode() int {
+	if candidates := r.mayHaveFailed(); len(candidates) == 1 {
+		return candidates[0]
+	}
+	return -1
+}
+
+// neverRan reports whether a Decode call certainly didn't run, whichever call failed.
+func (r *Restart) neverRan(c *call) bool {
+	candidates := r.mayHaveFailed()
+	goesOn := func(i int) bool { return !r.rows[i].decode.shortCircuits(c) }
+	return c.wasSkipped() || (candidates != nil && !slices.ContainsFunc(candidates, goesOn))
+}
+
+// mayHaveFailed returns the rows whose Decode call can be the first that failed. The error tells only the type of the
+// call's argument.
+func (r *Restart) mayHaveFailed() (candidates []int) {
 	parts := decodeErrorParts.FindStringSubmatch(r.decodeError)
 	if parts == nil {
-		return -1
+		return nil
 	}
 	if parts[2] == "EOF" {
-		return slices.IndexFunc(r.rows, func(row row) bool { return row.encode == nil })
+		if i := slices.IndexFunc(r.rows, func(row row) bool { return row.encode == nil }); i >= 0 {
+			return []int{i}
+		}
+		return nil
 	}
 
 	failedType := packageName.ReplaceAllString(parts[1], "")
-	var candidates []int
 	for i, row := range r.rows {
 		if row.decode == nil || row.decode.wasSkipped() || row.encode == nil {
 			break
@@ -183,10 +200,7 @@ func (r *Restart) findFailedDecode() int {
 			candidates = append(candidates, i)
 		}
 	}
-	if len(candidates) != 1 {
-		return -1
-	}
-	return candidates[0]
+	return candidates
 }
 
 func (r *Restart) describeFailure(i int) i18n.Text {

@@ -10,6 +10,7 @@ package restart
 
 import (
 	"go/ast"
+	"go/token"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
@@ -174,6 +175,30 @@ type call struct {
 }
 
 func (c *call) wasSkipped() bool { return !c.ran }
+
+// shortCircuits reports whether an error of c keeps a later call in the same condition from running.
+func (c *call) shortCircuits(later *call) bool {
+	return exectrace.Has(c.statement, func(b *ast.BinaryExpr) bool {
+		return later.isIn(b.Y) && c.errorDecides(b.X, b.Op)
+	})
+}
+
+func (c *call) isIn(e ast.Expr) bool {
+	return e.Pos() <= c.argument.Pos() && c.argument.End() <= e.End()
+}
+
+// errorDecides reports whether an error of c makes e true, if op is ||, or false, if op is &&.
+func (c *call) errorDecides(e ast.Expr, op token.Token) bool {
+	comparison, isLogical := map[token.Token]token.Token{token.LOR: token.NEQ, token.LAND: token.EQL}[op]
+	b, isBinary := ast.Unparen(e).(*ast.BinaryExpr)
+	switch {
+	case !isLogical, !isBinary:
+		return false
+	case b.Op == op:
+		return c.errorDecides(b.X, op) || c.errorDecides(b.Y, op)
+	}
+	return b.Op == comparison && c.isIn(b.X) && isName(b.Y, "nil")
+}
 
 // findCalls returns the function whose executed statements call a method, and all of that function's calls of it, in
 // source order. It returns nil unless that is also the order of the values in one stream. `constructor` is the function

@@ -143,6 +143,25 @@ func TestATableIsTrueOrAbsent(t *testing.T) {
 	}
 }
 
+func TestCallsAfterAnErrorAreSkippedOnlyIfTheyDidNotRun(t *testing.T) {
+	const calls = "d.Decode(&t)\n\td.Decode(&v)\n\td.Decode(&l)"
+	for code, want := range map[string]bool{
+		calls: false,
+		"if d.Decode(&t) != nil || d.Decode(&v) != nil || d.Decode(&l) != nil {\n}": true,
+		"if d.Decode(&t) == nil && d.Decode(&v) == nil && d.Decode(&l) == nil {\n}": true,
+		"if d.Decode(&t) != nil || d.Decode(&v) == nil || d.Decode(&l) != nil {\n}": false,
+	} {
+		trace := mistake{
+			edits: []string{calls, code, "e.Encode(rf.vote)", ""}, saved: []any{3, savedLog}, lost: "vote",
+			decodeError: "Decode(*int): labgob: decoding into local type int, received []struct",
+		}.trace(t)
+		rows := Last(trace, 0, len(trace.Marks)-1).Compare([]variable{"vote"}).Rows
+		if rows[0].Skipped || rows[1].Skipped || rows[2].Skipped != want {
+			t.Errorf("%s: got %+v, want Skipped = %t in the last row, and in no other", code, rows, want)
+		}
+	}
+}
+
 // describe returns the table of a restart, and the code that is missing for the lost variable.
 func describe(r *Restart, lost variable) string {
 	if r == nil {

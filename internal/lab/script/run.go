@@ -171,7 +171,8 @@ type Outcome struct {
 	Undecided []string
 	// Busy holds the stack trace of each busy loop that was detected in a server or client.
 	Busy []string
-	// DecodeError describes the last error that a node has reported from labgob's Decode, or is empty.
+	// DecodeError describes the last error that a node has reported from labgob's Decode, or is empty. If nodes
+	// report the same error in a row, it names the first of them.
 	DecodeError i18n.Text
 	// Dumps maps server IDs to goroutine dumps. It is set after a liveness violation.
 	Dumps map[int]string
@@ -393,7 +394,7 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 		r.cluster.AddWatcher(untilShutdown{r.observer, &r.shutdown})
 	}
 	r.cluster.AddWatcher(untilShutdown{r.checker, &r.shutdown})
-	r.cluster.AddWatcher(decodeWatcher{r})
+	r.cluster.AddWatcher(&decodeWatcher{r: r})
 	if config.Component != "" {
 		r.snapshots = newSnapshotChecker()
 		r.cluster.AddWatcher(untilShutdown{snapshotWatcher{r}, &r.shutdown})

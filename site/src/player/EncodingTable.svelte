@@ -1,6 +1,6 @@
 <script lang="ts">
   // The Encode calls of a server's last save, next to the Decode calls of its restart, with the first difference.
-  import type { Encoding } from '../base/go.d.ts';
+  import type { Encoding, EncodingRow } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import { formatSeconds } from './format.ts';
 
@@ -14,15 +14,22 @@
     caption: (saved: string, read: string) => `The state that is saved at ${saved} s, and read at ${read} s`,
     calls: (method: string, where: string) => `${method} in ${where}`,
     noCall: '(no call)',
+    skipped: "(didn't run)",
     differs: 'first difference',
   };
   const zh: typeof en = {
     caption: (saved, read) => `在 ${saved} s 保存、在 ${read} s 读取的状态`,
     calls: (method, where) => `${where} 中的 ${method}`,
     noCall: '（没有调用）',
+    skipped: '（未执行）',
     differs: '第一处差异',
   };
   const texts = $derived({ en, zh }[lang]);
+
+  function outcomeOf(row: EncodingRow): string | undefined {
+    if (row.skipped) return texts.skipped;
+    return row.assigned && `→ ${row.assigned.join(', ')}`;
+  }
 </script>
 
 <table>
@@ -44,7 +51,7 @@
           {/if}
         </th>
         <td>{@render call(row.encoded, row.value && `= ${row.value}`)}</td>
-        <td>{@render call(row.decoded, row.assigned && `→ ${row.assigned.join(', ')}`)}</td>
+        <td>{@render call(row.decoded, outcomeOf(row))}</td>
       </tr>
     {/each}
   </tbody>
