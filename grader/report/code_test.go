@@ -17,6 +17,10 @@ func TestAStopWithoutACauseIsQuotedWithoutAMark(t *testing.T) {
 		{Violation: grader.Violation{Property: string(check.NoPanic)}, Facts: grader.Facts{Code: "a.go:1"}},
 		{Violation: grader.Violation{Property: string(check.NoDeadlock)}, Facts: grader.Facts{Code: "a.go:1"}},
 		{Violation: grader.Violation{Property: string(check.NoDeadlock)}, Facts: grader.Facts{Code: "missing.go:1"}},
+		{
+			Violation: grader.Violation{Property: string(check.LeaderElected)},
+			Facts:     grader.Facts{Code: "a.go:1", Stack: "Mutex held for 5 us by a.f at a.go:1\n\ngoroutine 7:\n\ta.go:4"},
+		},
 	} {
 		var b strings.Builder
 		New(&b, Options{Lang: "en", Width: 100, Code: source}).writeCode(&f, nil)

@@ -240,10 +240,13 @@ func stallPaths(f *grader.Failure) (sides, further []Quote) {
 		isCovered := hasPathOn(f.Cause, a.Node)
 		for i, q := range pathsOf(a, f.Cause) {
 			node := check.NodeName(a.Node, f.Servers)
-			if count := a.Paths[i].Count; count > 0 {
-				q.Title = i18n.Sprintf("On %v, %d× since %.3f s: %v", "%v 执行了 %d 次（从 %.3f s 起）：%v",
-					node, count, float64(a.Since)/1e9, q.Title)
-			} else {
+			switch count, since := a.Paths[i].Count, float64(a.Since)/1e9; {
+			case count > 1:
+				q.Title = i18n.Sprintf("On %v, %d× since %.3f s, the last time: %v",
+					"%v 执行了 %d 次（从 %.3f s 起），最后一次：%v", node, count, since, q.Title)
+			case count == 1:
+				q.Title = i18n.Sprintf("On %v, 1× since %.3f s: %v", "%v 执行了 1 次（从 %.3f s 起）：%v", node, since, q.Title)
+			default:
 				q.Title = i18n.Sprintf("On %v: %v", "在%v 上：%v", node, q.Title)
 			}
 
@@ -255,6 +258,17 @@ func stallPaths(f *grader.Failure) (sides, further []Quote) {
 		}
 	}
 	return sides, further
+}
+
+// StopTitle returns the heading for f.Code. The stack traces of a stuck node follow a list of its held locks, so their
+// first position may be that of a lock.
+func StopTitle(f *grader.Failure) i18n.Text {
+	for line := range strings.Lines(f.Stack) {
+		if strings.Contains(line, " held for ") && strings.HasSuffix(strings.TrimSpace(line), f.Code) {
+			return i18n.New("Where a lock that is still held was taken", "仍未释放的锁的加锁位置")
+		}
+	}
+	return i18n.New("The top of the stack trace", "调用栈的栈顶")
 }
 
 // onlyWaits reports whether a node is a client that waits for a server, in which the cause of f is.
