@@ -133,9 +133,13 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 		f = r.report(s, s.at, r.blameLogChange(s, old), "Server %d leads term %d, but it gives its new entry %d term %d.",
 			"服务器 %d 是任期 %d 的领导者，却把新条目 %d 的任期设为 %d。", s.term, i, term)
 	case leader != nil && r.neverHad(leader, i, term):
-		f = r.report(s, s.at, r.blameLogChange(s, old),
-			"Server %d puts an entry of term %d at index %d, where the leader of that term has no such entry.",
-			"服务器 %d 把任期 %d 的条目放在了索引 %d，但该任期的领导者在那里没有这样的条目。", term, i)
+		lines := r.blameLogChange(s, old)
+		if r.Version(s.id, r.Named.Log, s.at).At <= old.at { // the entry stayed, and the log's first index moved
+			lines = r.blameWrite(s, r.Named.Base, allElements)
+		}
+		f = r.report(s, s.at, lines,
+			"Server %d now has an entry of term %d at index %d, where the leader of that term has no such entry.",
+			"服务器 %d 现在在索引 %[3]d 有一个任期 %[2]d 的条目，但该任期的领导者在那里没有这样的条目。", term, i)
 	default:
 		return false
 	}
