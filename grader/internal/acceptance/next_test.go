@@ -57,7 +57,7 @@ func TestNextLeadsToTheFault(t *testing.T) {
 		},
 		{
 			program: "submit-waits-one-second", lab: "kvraft", test: "rsm/leader_partition",
-			report: []string{`50× since \S+ s: Submit [^│]*│ case <-time.After\(time.Second\):`, `!case r :=`},
+			report: []string{`50× since \S+ s, the last time: Submit [^│]*│ case <-time.After\(time.Second\):`, `!case r :=`},
 		},
 		{
 			program: "release-expects-ok", lab: "kvlock", test: "loss/one",

@@ -80,5 +80,5 @@ func TestAHandlerThatStartsAgainHasNotMissedItsResult(t *testing.T) {
 			"$0\nfor {\nrsm.try(req)\ntime.Sleep(200 * time.Millisecond)\n}\n}\n\n"+
 				"func (rsm *RSM) try(req any) (rpc.Err, any) {"),
 	}
-	checkText(t, briefReport(d.check(t), "en"), `\d+× since [\d.]+ s: Submit.*rsm\.rf\.Start`, `!never gets the result`)
+	checkText(t, briefReport(d.check(t), "en"), `\d+× since [\d.]+ s, the last time: Submit.*rsm\.rf\.Start`, `!never gets the result`)
 }

@@ -38,7 +38,7 @@ var logSentences = []causeSentence{
 			inSnapshot := c.appliedEntry(index).term
 			c.require(inSnapshot != 0 && old.lacks(index, inSnapshot), "the snapshot has another entry there")
 		}},
-	{"wrong-entry", "Server # puts an entry of term # at index #, where the leader of that term has no such entry.",
+	{"wrong-entry", "Server # now has an entry of term # at index #, where the leader of that term has no such entry.",
 		func(c *claim, _, term, index int) {
 			c.requireNewEntry(index, term)
 			leader := c.lastLeaderState(term, c.time)
