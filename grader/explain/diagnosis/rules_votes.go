@@ -149,8 +149,8 @@ var voteRefused = &rule{
 		canVote := b.before.term < c.term() && len(s.votes[c.term()]) == 0
 		if canVote && !b.understated {
 			r.report(s, r.now, func() []Line { return r.showVoteRefusal(c) },
-				"Server %d refuses server %d its vote in term %d, although it has not voted in that term.%v",
-				"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管它在该任期还没有投过票。%[4]v", c.From, c.term(), b.description,
+				"Server %d refuses server %d its vote in term %d, although it had not voted in that term when it was asked.%v",
+				"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管收到请求时它在该任期还没有投过票。%[4]v", c.From, c.term(), b.description,
 			).marking(r.markRefusal(c)).withLink(s.id, c.From).isHarmless = func() bool {
 				votesLater := len(s.votes[c.term()]) > 0 && b.after.term == c.term()
 				return votesLater || r.isLongAgo(c.Answered)

@@ -140,9 +140,10 @@ var electionSentences = []causeSentence{
 			c.require(wholeMilliseconds(next.T-reply.T) == ms, "that is so much later")
 			c.require(wholeMilliseconds(c.shortestTimeout()) == wait, "the shortest wait is that long")
 		}},
-	{"vote-refused", "Server # refuses server # its vote in term #, although it has not voted in that term.",
+	{"vote-refused", "Server # refuses server # its vote in term #, although it had not voted in that term when it was asked.",
 		func(c *claim, _, candidate, term int) { c.requireNeedlessRefusal(candidate, term) }},
-	{"vote-refused", "Server # refuses server # its vote in term #, although it has not voted in that term." + bothLogsEnd,
+	{"vote-refused", "Server # refuses server # its vote in term #, although it had not voted in that term when it was asked." +
+		bothLogsEnd,
 		func(c *claim, _, candidate, term, index, logTerm, ownIndex, ownTerm int) {
 			theirs, own := c.requireNeedlessRefusal(candidate, term)
 			c.requireLastEntry(theirs, index, logTerm)
