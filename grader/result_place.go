@@ -25,7 +25,8 @@ type Place struct {
 	// Label is the verb with its object, such as "assigns rf.log". Reports print it beside the line.
 	Label i18n.Text `json:"label"`
 
-	// Server is the node that executed the statement, and Time is the virtual time at which it did.
+	// Server is the node that executed the statement, and Time is the virtual time at which it did, or at which it
+	// was still blocked in it.
 	Server int      `json:"server"`
 	Time   sim.Time `json:"time"`
 }

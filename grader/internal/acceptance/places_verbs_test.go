@@ -9,6 +9,7 @@ import (
 	"go/ast"
 	"go/types"
 	"iter"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -36,7 +37,7 @@ func (t rawTrace) checkPlace(p grader.Place) error {
 	}
 
 	err := fmt.Errorf("%s doesn't run this line on node %d at %d", p.Function, p.Server, p.Time)
-	for at := t.Since(p.Time - sim.Microsecond); at < len(t.Marks) && t.Time(at) < p.Time+sim.Microsecond; at++ {
+	for _, at := range t.candidatesFor(p) {
 		s := t.ran(at)
 		if s == nil || s.Function.Name.Name != p.Function || !t.covers(s.Node, p.File, p.Line) {
 			continue
@@ -46,6 +47,31 @@ func (t rawTrace) checkPlace(p grader.Place) error {
 		}
 	}
 	return err
+}
+
+// candidatesFor returns the positions at p's time. A send that still waits began earlier, so for that it adds the last
+// statement of each goroutine.
+func (t rawTrace) candidatesFor(p grader.Place) (positions []int) {
+	from, to := t.Since(p.Time-sim.Microsecond), t.Since(p.Time+sim.Microsecond)
+	for at := from; at < to; at++ {
+		positions = append(positions, at)
+	}
+	if !strings.HasPrefix(p.Label.En, "waits to send") {
+		return positions
+	}
+
+	last := map[int32]int{}
+	for at := range to {
+		s := t.ran(at)
+		if s == nil {
+			continue
+		}
+		// The trace lists a continue or a break together with the blocking statement before it.
+		if _, isBranch := s.Node.(*ast.BranchStmt); !isBranch || !t.Marks[at].InBlock {
+			last[t.Marks[at].Goroutine] = at
+		}
+	}
+	return append(positions, slices.Sorted(maps.Values(last))...)
 }
 
 // covers reports whether a line belongs to a statement, without its body.
