@@ -178,6 +178,7 @@ export interface EncodingRow {
   encoded?: string;
   value?: string;
   decoded?: string;
+  skipped?: boolean;
   assigned?: string[];
   differs?: boolean;
 }
