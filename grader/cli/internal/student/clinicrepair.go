@@ -62,6 +62,7 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 		if err := explain.Failures(ctx, program, explain.Alone(v.Failed), o); err != nil {
 			return session.NoVerdict(err)
 		}
+		v.Failed.Failure = repair.PointingOnlyAt(v.Failed.Failure, file)
 		c.Report(c.Stdout, f.show).Failure(v.Failed)
 		fmt.Fprintln(c.Stdout)
 		c.printParagraph(c.Tr("%v. Change %s and try again, or delete the file to start over.",

@@ -89,6 +89,20 @@ func linesIn(quotes []opening.Quote, functions []string) []opening.Line {
 	return lines[max(0, end-maxBriefLines):end]
 }
 
+// PointingOnlyAt returns a copy of a failure that marks and cites no line outside the learner's file. The server may have
+// stopped in our part of it, such as raft.go, which a report might even quote from another raft.go in the current folder.
+func PointingOnlyAt(whole *grader.Failure, file string) *grader.Failure {
+	f := *whole
+	if !strings.HasPrefix(f.Code, file+":") {
+		f.Code = ""
+	}
+	if f.Cause != nil && f.Cause.Place != nil && f.Cause.Place.File != file {
+		f.Cause = new(*f.Cause)
+		f.Cause.Place = nil
+	}
+	return &f
+}
+
 // quotingOnly returns a copy of a failure that quotes only the files for which isShown is true.
 func quotingOnly(whole *grader.Failure, isShown func(file string) bool) *grader.Failure {
 	f := *whole
