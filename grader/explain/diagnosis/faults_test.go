@@ -27,6 +27,14 @@ func TestStoppedNamesTheCallers(t *testing.T) {
 	}
 }
 
+func TestAWaitTakesTheLockOnlyWhenItEnds(t *testing.T) {
+	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte("package a\nfunc f() {\ncond.Wait()\nch <- 1\n}")}})
+	c := SendsWithLock(code, "Mutex held for 5 us by a.f at a.go:3\n\ngoroutine 7 [chan send]:\na.f(...)\n\ta.go:4", 0, 0)
+	if got, want := c.Lines[1].Role.En, "takes the lock again when it wakes up"; got != want {
+		t.Errorf("got the label %q, want %q", got, want)
+	}
+}
+
 func TestSendsWithLockNeedsOneSenderInTheHolder(t *testing.T) {
 	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte("package a\nfunc f() {\nmu.Lock()\nch <- 1\n}")}})
 	const lock, sender = "Mutex held for 5 us by a.f at a.go:3", "\n\ngoroutine 7 [chan send]:\na.f(...)\n\ta.go:4"

@@ -85,17 +85,26 @@ func Stopped(code *exectrace.Code, broken check.Property, stack string, server i
 // lockHolder captures the function name in a line such as "Mutex held for 5 us by raft.f at raft.go:3".
 var lockHolder = regexp.MustCompile(` held for \d+ us by (\S+) at `)
 
-var (
-	roleLock   = i18n.New("takes the lock", "获得锁")
-	roleHolder = i18n.New("runs while the lock is held", "在持锁期间执行")
-)
+var roleHolder = i18n.New("runs while the lock is held", "在持锁期间执行")
+
+// labelLock labels the lines at which a lock was taken, and returns them.
+func labelLock(lines []Line) []Line {
+	for i, l := range lines {
+		lines[i].Role = i18n.New("takes the lock", "获得锁")
+		// The quote shows this call at the time when it began, and at that time it released the lock.
+		if strings.Contains(l.Text, ".Wait(") {
+			lines[i].Role = i18n.New("takes the lock again when it wakes up", "被唤醒时重新获得锁")
+		}
+	}
+	return lines
+}
 
 // SendsWithLock explains a deadlock in which a function sends on a channel while it holds a lock. Unlike Deadlock, it
 // needs no execution trace. It returns nil unless exactly one goroutine is blocked in such a send.
 func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time) *Cause {
 	locks, goroutines, _ := strings.Cut(dump, "\n\n")
 	holder := lockHolder.FindStringSubmatch(locks)
-	held := stackLines(code, locks, roleLock, server, time)
+	held := labelLock(stackLines(code, locks, i18n.Text{}, server, time))
 	if holder == nil || len(held) != 1 {
 		return nil
 	}
@@ -136,7 +145,7 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	}
 
 	c := newCause(deadlock, grader.CauseStall, t.Time(lockedAt), server)
-	lock, lockLines := r.Statement(lockedAt), r.show(roleLock, lockedAt)
+	lock, lockLines := r.Statement(lockedAt), labelLock(r.show(i18n.Text{}, lockedAt))
 	last := r.findLatest(lockedAt, len(t.Marks)-1)
 	if returnedAt := r.findReturnWithLock(lockedAt, last); returnedAt >= 0 {
 		c.Rule = lockKept.name
