@@ -22,7 +22,7 @@ type Place struct {
 	Verb Verb `json:"verb"`
 	// Object completes the verb, in the words of the student's code. Each Verb describes its object.
 	Object string `json:"object,omitempty"`
-	// Label is the verb with its object, such as "assigns rf.log". Reports print it beside the line.
+	// Label is the verb with its object, such as "assigns rf.log". Reports print it next to the line.
 	Label i18n.Text `json:"label"`
 
 	// Server is the node that executed the statement, and Time is the virtual time at which it did, or at which it

@@ -107,7 +107,7 @@ func tracedCause(earlier *grader.Cause, found Findings) *Cause {
 	return found.Traced
 }
 
-// chooseHistory returns as much of the key's history as belongs beside the cause from the same trace, and the history's
+// chooseHistory returns as much of the key's history as belongs next to the cause from the same trace, and the history's
 // conclusion. Both are empty if the cause explains the failure better.
 func chooseHistory(earlier *grader.Cause, found Findings) (*grader.KeyHistory, i18n.Text) {
 	h, c := found.History.History, earlier
@@ -280,7 +280,7 @@ var stalls = []*rule{
 	// A server whose Make or Start is blocked does nothing else either.
 	noReturn,
 	// Elections come first, because nothing is replicated without a leader. A server that mishandles a message makes the
-	// timers of all servers expire in vain, so the rules about timers follow those about messages.
+	// timers of all servers expire needlessly, so the rules about timers follow those about messages.
 	termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused,
 	noElection, timerRestarted, splitVotes,
 	// Then the way of an entry, backward from applyCh. Any follower may lag for a while, but an entry that has got as far

@@ -52,7 +52,7 @@ func (p *proposal) carries(o *clientOp) bool {
 	return strings.Contains(p.content, o.key) && strings.Contains(p.content, o.value)
 }
 
-// isFor reports whether p may be the command of a clerk's operation. A lock's operation has no command of its own.
+// isFor reports whether p may be the command of a clerk's operation. A lock's operation never becomes a command.
 func (p *proposal) isFor(o *clientOp) bool { return !o.isLockOp() && p.carries(o) }
 
 // isByLeader reports whether a server made the call p, and was the leader then.

@@ -33,7 +33,9 @@
 </script>
 
 <table>
-  <caption>{texts.caption(formatSeconds(encoding.saved), formatSeconds(encoding.restarted))}</caption>
+  <caption>
+    {texts.caption(formatSeconds(encoding.saved), formatSeconds(encoding.restarted))}
+  </caption>
   <thead>
     <tr>
       <td></td>

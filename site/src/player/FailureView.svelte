@@ -5,9 +5,9 @@
   import type { Opening, Text } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import CodeQuote from './CodeQuote.svelte';
-  import EncodingTable from './EncodingTable.svelte';
   import { causeCode } from './cause.ts';
   import type { BriefFailure } from './decodedRun.ts';
+  import EncodingTable from './EncodingTable.svelte';
   import { asSentence, formatSeconds } from './format.ts';
   import LinkedText from './LinkedText.svelte';
   import { reportMessages } from './reportMessages.ts';

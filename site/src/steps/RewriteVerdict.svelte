@@ -49,7 +49,7 @@
   });
 
   $effect(() => {
-    const { lines, details } = brief;
+    const { lines } = brief;
     if (!lines || searching || !isWritten) return;
 
     // The failure's place may be in a function that the learner didn't write.
