@@ -209,7 +209,11 @@ func TestPrintsKeepsLastLines(t *testing.T) {
 	print(1, "too late\n")
 
 	const at = 4 * sim.Millisecond
-	want := []grader.Print{{sim.Millisecond, 0, "one line"}, {2 * sim.Millisecond, 2, "client"}, {3 * sim.Millisecond, 0, "two"}}
+	want := []grader.Print{
+		{Time: sim.Millisecond, Server: 0, Text: "one line"},
+		{Time: 2 * sim.Millisecond, Server: 2, Text: "client"},
+		{Time: 3 * sim.Millisecond, Server: 0, Text: "two"},
+	}
 	if got := r.tl.Prints(at, 0, "panic: boom\n\ngoroutine 7 [running]:"); !slices.Equal(got, want) {
 		t.Errorf("the prints are %+v, want %+v", got, want)
 	}

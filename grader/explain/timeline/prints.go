@@ -158,7 +158,7 @@ func (tl *Timeline) recordWarning(t sim.Time, server int, line []byte) bool {
 	text := strings.TrimSpace(string(line))
 	known := slices.ContainsFunc(tl.warnings, func(p grader.Print) bool { return p.Text == text })
 	if !known && len(tl.warnings) < maxWarnings {
-		tl.warnings = append(tl.warnings, grader.Print{t, server, text})
+		tl.warnings = append(tl.warnings, grader.Print{Time: t, Server: server, Text: text})
 		known = true
 	}
 	return known
