@@ -245,6 +245,8 @@ func where(c *grader.Cause) i18n.Text {
 		return opening.PlaceLine(c.Place).Where()
 	case c.Omission != nil:
 		return opening.InFunction(c.Omission.File, c.Omission.Function)
+	case len(c.Lines) > 0 && (c.Is(grader.CauseStop) || c.Rule == string(check.NoBusyLoop)):
+		return opening.CauseLines(c)[0].Where() // the goroutine that spins or polls was seen at this very line
 	case len(c.Lines) > 0:
 		return opening.InFunction(c.Lines[0].File, c.Lines[0].Function)
 	}

@@ -114,7 +114,7 @@ func (s *scope) valuesFor(st *statement, whole *exectrace.Value, in input) map[s
 			return slices.Equal(o.fields, fields[max(0, len(fields)-len(o.fields)):]) && !(isOwn && inConfig)
 		}
 		named := slices.ContainsFunc(operands, names)
-		// The length of a map says nothing about the one entry that a statement looks up.
+		// The length of a map says nothing about the one entry that a statement looks up, unless the map is empty.
 		usesWhole := slices.ContainsFunc(operands, func(o operand) bool { return names(o) && !o.isElement })
 		byShard := s.shardIndexes[patternOf(p)+"[]"] || (inConfig && v.Kind == exectrace.List)
 		entries, known := 0, len(values)
@@ -139,7 +139,7 @@ func (s *scope) valuesFor(st *statement, whole *exectrace.Value, in input) map[s
 		case v.Kind == exectrace.Struct || entries > 0:
 		case byShard:
 			values[append(p, shard).String()] = nil
-		case usesWhole:
+		case usesWhole, len(v.Parts) == 0:
 			values["len("+p.String()+")"] = &exectrace.Value{Number: int64(len(v.Parts))}
 		}
 	}
