@@ -35,7 +35,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			`in sendEntries .*rf.sendTo\(peer\).* in sendTo .* in entry.*✗ 186 │.*` +
 				` server 0's .*nextIndex\[0\] \d→0 \(\S*replication.go:171\)`, `snapshot|Stack`},
 		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
-			`takes the lock .* rf.applyCh <- msg waits to send on a channel`, `held since`},
+			`takes the lock .* rf.applyCh <- msg waits to send on rf.applyCh`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",
 			`gives index 1 to 100 server 0's log.len 1→2 .*Entries:\[\].*replication.go:\d+, built at line 140.* similar calls: \d+ more`, `Write this next|in the last`},
 		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",

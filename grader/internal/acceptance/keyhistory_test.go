@@ -330,7 +330,7 @@ func TestValidServicesGetNoMark(t *testing.T) {
 func checkNoMark(t *testing.T, p *grader.Program, result grader.TestResult, operationID uint64) int {
 	f := &grader.Failure{Violation: grader.Violation{
 		Kind: check.Safety, Property: string(check.Linearizability), Seed: result.Runs[0].Seed,
-		Time: result.Runs[0].Virtual, History: []check.Operation{{ID: operationID}},
+		Time: result.Runs[0].Virtual, History: []check.Operation{{ID: operationID}}, JudgedOperation: operationID,
 	}}
 	result.Failure = f
 	findCauses(t, p, result)

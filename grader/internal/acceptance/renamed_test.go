@@ -154,23 +154,26 @@ func withVariable(t *testing.T, program, old, name string) fs.FS {
 	return renamed
 }
 
-// Without the variable, the analysis finds only the code in which each of these mistakes shows, which is correct.
-func TestAnUnrecognizedVariableLeavesNoPlace(t *testing.T) {
+// Without the variable, the analysis finds only the code in which each of these mistakes shows. Its mark must say what
+// that code did, and the result must name the variable that went unchecked.
+func TestAnUnrecognizedVariableLeavesATrueMark(t *testing.T) {
 	t.Parallel()
 	table := verdicts.Open(t, verdictsFile, false)
-	for program, variable := range map[string]string{
-		"bugs/vote-cleared-on-step-down": "votedFor",
-		"bugs/match-not-reset":           "matchIndex",
+	for program, c := range map[string]struct{ variable, label string }{
+		"bugs/vote-cleared-on-step-down": {"votedFor", "assigns reply.VoteGranted"},
+		"bugs/match-not-reset":           {"matchIndex", "assigns rf.commitIndex"},
 	} {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: ".", Files: withVariable(t, program, variable, "pick")}.mustBuild(t)
+			p := setup{Dir: ".", Files: withVariable(t, program, c.variable, "pick")}.mustBuild(t)
 			failed := repeatRowRun(t, p, table.Row(program))
 			if failed == nil {
 				t.Fatal("the test passes")
 			}
 			findCauses(t, p, *failed)
-			checkText(t, briefReport(failed, "en"), `couldn't recognize and check: `+variable+`\.`, `ran this code`, `!▶`)
+			checkText(t, briefReport(failed, "en"), `ran this code`, `▶ \d+ │ [^│]* `+c.label)
+			checkText(t, fmt.Sprint(failed.Failure.Unread), `couldn't recognize and check: `+c.variable+`\.`)
+			judgePlaces(t, p, failed)
 		})
 	}
 }
