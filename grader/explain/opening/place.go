@@ -108,7 +108,14 @@ func quoteWith(quotes []Quote, p *grader.Place) int {
 	if i := slices.IndexFunc(quotes, func(q Quote) bool { return hasLine(q) && q.time == p.Time }); i >= 0 {
 		return i
 	}
-	return slices.IndexFunc(quotes, hasLine)
+
+	// The paths of a history have no times. An earlier path shows the rightful step that the last one repeats.
+	for i, q := range slices.Backward(quotes) {
+		if hasLine(q) {
+			return i
+		}
+	}
+	return -1
 }
 
 // keep protects the statement of p from being cut.
