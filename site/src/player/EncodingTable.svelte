@@ -84,17 +84,22 @@
     padding: 0.2rem 0.4rem;
     border-block-end: 1px solid var(--line);
     text-align: start;
-    vertical-align: baseline;
+    vertical-align: top;
     overflow-wrap: anywhere;
   }
   tbody th {
     font-weight: 400;
     white-space: nowrap;
   }
+  /* Equal columns keep a long list of variables on one side from breaking the names on the other. */
+  td {
+    inline-size: 50%;
+  }
   /* On a phone, the value moves below its expression. */
   .code {
     display: inline-block;
     font-family: var(--mono);
+    vertical-align: top;
   }
   .differs {
     color: var(--broken);
