@@ -148,7 +148,7 @@ func (r histories) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 	if c := f.Cause; c != nil && f.Kind != check.Fault {
 		for _, l := range c.Lines {
 			role := cmp.Or(l.Role, i18n.Verbatim(l.Text))
-			what := i18n.Sprintf("%v, on %v: %v", "%v，%v：%v", c.Title, check.NodeName(l.Server, f.Servers), role)
+			what := i18n.Sprintf("%v, on %v: %v", "%v，在%v 上：%v", c.Title, check.NodeName(l.Server, f.Servers), role)
 			if l.Breakpoint > 0 {
 				e := grader.TimelineEvent{Time: l.Time, Server: l.Server, Peer: -1, What: what}
 				add(r.stepAt(l.Server, l.Time), fmt.Sprintf("%s:%d", l.File, l.Breakpoint), e)
