@@ -23,7 +23,14 @@ const go = (args, env = {}) =>
     stdio: ['ignore', 'inherit', 'inherit'],
   });
 go(['run', './wasm/toolchain', '-o', `${out}go`]);
-go(['build', '-trimpath', '-ldflags=-s -w', '-o', `${out}grader.wasm`, './wasm/grader'], {
+
+// The code that analyzes and prints a failure runs once for each report, so it is compiled without inlining. That saves
+// 400 kB of the download. Two of its packages see every event of a run, and keep the default: the last match wins.
+const grader = 'github.com/raftlab/raftlab/grader';
+const inlining = ['explain/...=-l', 'report=-l', 'explain/exectrace=', 'explain/timeline='].map(
+  (flags) => `-gcflags=${grader}/${flags}`,
+);
+go(['build', '-trimpath', '-ldflags=-s -w', ...inlining, '-o', `${out}grader.wasm`, './wasm/grader'], {
   GOOS: 'js',
   GOARCH: 'wasm',
 });
