@@ -83,7 +83,8 @@ func ReadTrace(t *sim.Trace) (*grader.TestResult, *grader.Lab, error) {
 	// A trace of an instructor's lab gets the hints of the Raft lab.
 	hints := lab
 	if hints == nil {
-		if hints, err = grader.OpenLab(labs.Names[0]); err != nil {
+		hints, err = grader.OpenLab(labs.Names[0])
+		if err != nil {
 			return nil, nil, err
 		}
 	}

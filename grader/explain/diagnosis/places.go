@@ -20,7 +20,8 @@ func (r *replay) placeChange(server int, v variable, element, at int) *place.Pla
 	return place.ChangesVariable(r.Trace, r.findChange(server, v, element, at), v)
 }
 
-// markChange returns a placeFinder for the latest change of v on server s, or of one element of v.
+// markChange returns a function that finds the statement that last changed v on server s. `element` selects one element
+// of v, such as one server's matchIndex, or is allElements.
 func (r *replay) markChange(s *server, v variable, element int) placeFinder {
 	at := s.at
 	return func() *place.Place { return r.placeChange(s.id, v, element, at) }

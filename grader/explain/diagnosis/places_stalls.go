@@ -18,17 +18,17 @@ import (
 // A search returns the last statement that matches a filter in some part of the trace, up to the position `to`.
 type search func(to int, ok filter) int
 
-// onServer searches all goroutines of a server between two positions.
+// onServer returns a search through all goroutines of a server, between two trace positions.
 func (r *replay) onServer(server, from, until int) search {
 	return func(to int, ok filter) int { return r.Last(server, from, min(to, until), ok) }
 }
 
-// inHandler searches the handling of request c.
+// inHandler returns a search through the statements that the receiver of request c ran while it handled c.
 func (r *replay) inHandler(c *call) search {
 	return func(to int, ok filter) int { return r.findInHandlerUpTo(c, to, ok) }
 }
 
-// afterReply searches the code with which the sender of c handled the reply.
+// afterReply returns a search through the statements with which the sender of c handled the reply.
 func (r *replay) afterReply(c *call) search { return r.afterReplyUpTo(c, r.replyHandlingEnd(c)) }
 
 func (r *replay) afterReplyUpTo(c *call, end int) search {
@@ -44,8 +44,9 @@ func (r *replay) afterReplyUpTo(c *call, end int) search {
 	}
 }
 
-// placeSkip returns the last condition in a part of the trace that skipped a step. If that one is no place, an
-// earlier one isn't either: the needed step is more likely among those that were skipped last.
+// placeSkip returns the place of the last condition that skipped a step, among the statements that `in` searches. If
+// package place can't prove that condition's verb, the result is nil. placeSkip doesn't try earlier conditions then,
+// because they probably skipped a statement that the stall doesn't need.
 func (r *replay) placeSkip(in search, step place.Step) *place.Place {
 	guards := step.Guards(r.Code)
 	isCandidate := func(s *statement) bool { return guards(s) && !onlyExcludesSelf(s) }
@@ -54,7 +55,8 @@ func (r *replay) placeSkip(in search, step place.Step) *place.Place {
 	const maxCandidates = 30
 	at := len(r.Marks)
 	for range maxCandidates {
-		if at = in(at-1, isCandidate); at < 0 {
+		at = in(at-1, isCandidate)
+		if at < 0 {
 			break
 		}
 		if step.SkippedAt(r.Trace, at) != nil {

@@ -450,7 +450,7 @@ func (v *variable) keyText(value *exectrace.Value) string {
 	return value.Text
 }
 
-// isOwner reports whether v is the shard's owner in the current configuration.
+// isOwner reports whether v is the variable of the current configuration that holds the ID of the shard's owner.
 func (v *variable) isOwner() bool { return v.ofConfig && !v.isConfigNumber() }
 
 // isConfigNumber reports whether v is the number of the current configuration.

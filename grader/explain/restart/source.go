@@ -274,7 +274,7 @@ func (f *function) setterIn(s *statement, local string) (setter *function, param
 	return setter, parameters[0].Names[0].Name
 }
 
-// declares reports whether the body of f declares a variable.
+// declares reports whether the body of f declares a local variable with the given name, using :=.
 func (f *function) declares(name string) bool {
 	return slices.ContainsFunc(f.statements, func(s *statement) bool {
 		n, ok := s.Node.(*ast.AssignStmt)

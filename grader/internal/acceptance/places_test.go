@@ -76,7 +76,7 @@ func judgePlaces(t *testing.T, p *grader.Program, found *grader.TestResult) stri
 	return strings.Join(marks, ", ")
 }
 
-// A placeChecker repeats the runs of one test.
+// A placeChecker repeats the runs of one test, to confirm that each marked statement did what its verb says.
 type placeChecker struct {
 	t       *testing.T
 	program *grader.Program
@@ -131,10 +131,12 @@ func (c *placeChecker) checkPlace(run *grader.RunResult, p grader.Place) error {
 	var err error
 	for _, until := range []sim.Time{p.Time + maxDelay, sim.Never} {
 		var trace rawTrace
-		if trace, err = c.trace(run, p.File, p.Server, until); err != nil {
+		trace, err = c.trace(run, p.File, p.Server, until)
+		if err != nil {
 			return err
 		}
-		if err = trace.checkPlace(p); !errors.Is(err, errNoRequest) {
+		err = trace.checkPlace(p)
+		if !errors.Is(err, errNoRequest) {
 			break
 		}
 	}
