@@ -16,6 +16,8 @@ type Rerun struct {
 	Wrap func(servers sim.Factory, fuel func() int64) sim.Factory
 	// Watch receives each simulator event.
 	Watch func(*sim.Record)
+	// Overflow, if not nil, receives the output for which the trace has no room, as records of the kind sim.RecPrint.
+	Overflow func(*sim.Record)
 	// Done ends the run by returning true. It is also called between events, because a server can compute for a long
 	// time without producing one.
 	Done func() bool
@@ -47,5 +49,11 @@ type rerunWatcher struct{ rerun Rerun }
 func (w *rerunWatcher) Watch(r *sim.Record) {
 	if !w.rerun.Done() {
 		w.rerun.Watch(r)
+	}
+}
+
+func (w *rerunWatcher) WatchOverflow(r *sim.Record) {
+	if w.rerun.Overflow != nil && !w.rerun.Done() {
+		w.rerun.Overflow(r)
 	}
 }

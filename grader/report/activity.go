@@ -56,6 +56,14 @@ func (r *Report) debugCommand(t *grader.TestResult) string {
 	return "grade debug " + run
 }
 
+// logCommand returns the command that shows the whole run of a test's failure, or "" if a log wouldn't help.
+func (r *Report) logCommand(t *grader.TestResult) string {
+	if r.debugCommand(t) == "" {
+		return ""
+	}
+	return r.replayCommand(t) + " --prints"
+}
+
 // debugArguments turns the command that repeats a run into the arguments with which "grade debug" selects the run. It
 // returns "" for a command such as "grade race", because the debugger can't select those runs.
 func debugArguments(replay string) string {

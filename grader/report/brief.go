@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -89,7 +90,7 @@ func (r *Report) writeWords(label string, p ranking.Problem) {
 	case f.Unfinished && ranking.HasSentence(f):
 		r.writeSentence(f.Cause.What, r.style.plain)
 	case ranking.HasSentence(f):
-		at := formatMilliseconds(f.Cause.Time)
+		at := wording.Milliseconds(f.Cause.Time)
 		r.writeSentence(i18n.Sprintf("At %s: %v", "%s 时：%v", at, f.Cause.What), r.style.plain)
 	default:
 		r.writeSentence(opening.Of(f).Conclusion, r.style.plain)

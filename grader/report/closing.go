@@ -17,6 +17,7 @@ import (
 // A closing is the content of those rows. Its texts are safe to print.
 type closing struct {
 	label, command string // the command is empty if none leads further
+	logCommand     string // may be empty
 
 	verdict
 	additions []string // follow the verdict's summary
@@ -31,10 +32,8 @@ func (c *closing) addToSummary(s string) {
 
 // writeClosing writes the next command and the verdict.
 func (r *Report) writeClosing(c closing) {
-	if c.command != "" && c.command != r.opts.Ending.Command {
-		// A command is never wrapped, so that it can be copied.
-		r.printf("%s %s\n", r.style.bold(c.label), r.style.command(sanitize(c.command)))
-	}
+	r.writeClosingCommand(r.localize(logLabel), c.logCommand)
+	r.writeClosingCommand(c.label, c.command)
 
 	// Scripts search for text such as "PASSED  100 of 100", with two spaces.
 	label, indent := "", ""
@@ -44,6 +43,13 @@ func (r *Report) writeClosing(c closing) {
 	for _, line := range r.formatClosingVerdict(c, r.opts.Width-len(indent)) {
 		r.printf("%s%s\n", label, line)
 		label = indent
+	}
+}
+
+// writeClosingCommand suggests a command, unless the user has just typed it. It is never wrapped, so that it can be copied.
+func (r *Report) writeClosingCommand(label, command string) {
+	if command != "" && command != r.opts.Ending.Command {
+		r.printf("%s %s\n", r.style.bold(label), r.style.command(sanitize(command)))
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -41,7 +42,7 @@ func (r *Report) writeEncoding(f *grader.Failure) {
 
 	r.printf("\n")
 	r.writeSentence(i18n.Sprintf("Server %d saves its state at %s, and reads it at %s:",
-		"服务器 %d 在 %s 保存状态，在 %s 读取：", f.Cause.Server, formatMilliseconds(e.Saved), formatMilliseconds(e.Restarted)), r.style.bold)
+		"服务器 %d 在 %s 保存状态，在 %s 读取：", f.Cause.Server, wording.Milliseconds(e.Saved), wording.Milliseconds(e.Restarted)), r.style.bold)
 	const indent = "    "
 	for i, line := range alignCells(rows, r.opts.Width-len(indent)) {
 		switch {

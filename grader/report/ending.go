@@ -173,6 +173,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 		if next := r.debugCommand(t); next != "" || isRepeat {
 			c.label, c.command = r.localize(nextLabel), next
 		}
+		c.logCommand = r.logCommand(t)
 	}
 
 	words := r.render(func(r *Report) {
@@ -195,6 +196,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 		r.writeDetails(f, s)
 	} else {
 		r.writeClues(f, s)
+		r.writeCommand(r.localize(logLabel), r.logCommand(t)) // above the code, whose room on the last screen is scarce
 	}
 	r.writeCode(f, r.fitAbove(words, f, quotes))
 	io.WriteString(r.w, words)

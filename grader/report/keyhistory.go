@@ -8,8 +8,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
-	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // writeKeyHistory writes the few rows of a history that matter most.
@@ -34,7 +34,7 @@ func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 	r.printf("\n")
 	timeWidth, whoWidth := 0, 0
 	for _, row := range h.Rows {
-		timeWidth = max(timeWidth, len(formatMilliseconds(row.Time)))
+		timeWidth = max(timeWidth, len(wording.Milliseconds(row.Time)))
 		whoWidth = max(whoWidth, width(r.localize(row.Who)))
 	}
 	r.writeSentence(h.Title, r.style.bold)
@@ -76,16 +76,11 @@ func (r *Report) writeHistoryRow(row grader.KeyRow, timeWidth, whoWidth int, wit
 		}
 	}
 
-	head := fmt.Sprintf("  %s %s  %s  ", mark, r.style.dim(padLeft(formatMilliseconds(row.Time), timeWidth)),
+	head := fmt.Sprintf("  %s %s  %s  ", mark, r.style.dim(padLeft(wording.Milliseconds(row.Time), timeWidth)),
 		pad(sanitize(r.localize(row.Who)), whoWidth))
 	indent := strings.Repeat(" ", 4+timeWidth+2+whoWidth+2)
 	for _, l := range r.wrap(sanitize(what), max(r.opts.Width-len(indent), 20)) {
 		r.printf("%s%s\n", head, style(l))
 		head = indent
 	}
-}
-
-// formatMilliseconds formats a time as precisely as the texts of a history do.
-func formatMilliseconds(t sim.Time) string {
-	return fmt.Sprintf("%.3f s", float64(t)/float64(sim.Second))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -39,7 +40,7 @@ func takeFromHistory(h *grader.KeyHistory, quotes []opening.Quote, focus string)
 
 	// The history may have left the screen, so the title repeats the row.
 	row := h.Rows[i]
-	code.Title = i18n.Sprintf("At %s, %v: %v", "%s 时，%v：%v", formatMilliseconds(row.Time), row.Who, row.What)
+	code.Title = i18n.Sprintf("At %s, %v: %v", "%s 时，%v：%v", wording.Milliseconds(row.Time), row.Who, row.What)
 	return &rest, append(slices.Clip(quotes), code)
 }
 

@@ -142,6 +142,7 @@ func (r *Report) writeCommand(label, command string) {
 // The labels of suggested commands.
 var (
 	runItLabel       = i18n.New("Run it:", "重现：")
+	logLabel         = i18n.New("Whole log:", "完整日志：")
 	nextLabel        = i18n.New("Next:", "下一步：")
 	reproduceLabel   = i18n.New("Reproduce:", "重现：")
 	moreDetailsLabel = i18n.New("More details:", "查看详情：")
@@ -151,6 +152,16 @@ var (
 type palette struct {
 	plain, bold, dim, good, bad, accent, expected, found   func(...any) string
 	safety, liveness, budget, fault, engine, hint, command func(...any) string
+
+	servers []func(...any) string
+}
+
+// node returns the style of a server or client in the log of a run. Clients have no color.
+func (p *palette) node(n, servers int) func(...any) string {
+	if n >= servers {
+		return p.plain
+	}
+	return p.servers[n%len(p.servers)]
 }
 
 func newPalette(on bool) palette {
@@ -180,6 +191,12 @@ func newPalette(on bool) palette {
 		engine:   style(color.FgBlue, color.Bold),
 		hint:     style(color.FgCyan, color.Bold),
 		command:  style(color.Bold),
+
+		// Red is left for the failure.
+		servers: []func(...any) string{
+			style(color.FgCyan), style(color.FgYellow), style(color.FgMagenta), style(color.FgGreen),
+			style(color.FgHiBlue), style(color.FgHiCyan), style(color.FgHiMagenta),
+		},
 	}
 }
 

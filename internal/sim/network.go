@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -50,6 +51,24 @@ func (l Link) String() string {
 		s += " course"
 	}
 	return s
+}
+
+// ParseLink is the inverse of Link.String, for the Data of a RecLink. The text lacks Link.LateReplies.
+func ParseLink(text string) (l Link) {
+	// Each option is a keyword with its values. Sscanf leaves the fields alone if the option is missing.
+	scan := func(keyword, format string, fields ...any) {
+		_, values, _ := strings.Cut(text, keyword)
+		fmt.Sscanf(values, format, fields...)
+	}
+	scan("delay ", "%d-%dus", &l.Min, &l.Max)
+	scan("loss ", "%g", &l.Loss)
+	scan("dup ", "%g", &l.Dup)
+	scan("late ", "%g %d-%dus", &l.Late, &l.LateMin, &l.LateMax)
+	for _, t := range []*Time{&l.Min, &l.Max, &l.LateMin, &l.LateMax} {
+		*t *= Microsecond
+	}
+	l.Course, l.Cut = strings.HasSuffix(text, " course"), text == "cut"
+	return l
 }
 
 // Network presets.

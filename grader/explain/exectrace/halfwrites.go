@@ -25,7 +25,7 @@ func (s *tracedServer) readCell(m memory, c *cell, inAssignment bool) {
 
 	switch {
 	case changed && c.isProvisional:
-		s.r.writes[c.lastWrite] = write{c.name, c.value, c.text, c.isAbsent}
+		s.r.writes[c.lastWrite] = s.writeOf(c)
 	case changed:
 		c.lastWrite, c.isProvisional = len(s.r.writes), c.canBeHalfWritten()
 		s.markWrite(c)

@@ -102,7 +102,8 @@ type cell struct {
 	value []int64 // never modified in place, because the Trace shares its elements
 	raw   []byte  // the bytes of the slice or map at the last reading
 	text  string  // the beginning of the string, if isText is set
-	// isAbsent is set if a pointer on the way to a single value is nil. The value is then read as 0.
+	// isAbsent is set if a pointer on the way to a single value is nil, or if a slice is too large. The value is then
+	// read as 0 or as empty.
 	isAbsent bool
 
 	lastWrite     int  // the index of the last change in Recorder.writes
@@ -248,6 +249,7 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	// The new value will be c.value[:keep] followed by the numbers in tail.
 	var buffer [mapGroupSize]int64
 	keep, tail := 0, buffer[:0]
+	isTooLarge := false
 	switch {
 	case c.listRoute == nil: // a single value
 		tail = append(tail, c.read(m, server))
@@ -267,6 +269,7 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 		first := m.word(header)
 		size := m.word(header+wordSize) * c.stride
 		raw := m.readBytes(first, size)
+		isTooLarge = size > maxReadBytes
 
 		// If the slice only grew, decode just the new elements. Values behind pointers can change while the slice's
 		// bytes stay the same, so a short slice with pointers is always decoded in full.
@@ -289,7 +292,7 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 		c.value = nil
 	}
 	c.value = append(c.value, tail...)
-	c.isAbsent = c.listRoute == nil && m.follow(server, c.valueRoute) == 0
+	c.isAbsent = isTooLarge || (c.listRoute == nil && m.follow(server, c.valueRoute) == 0)
 	if c.isText {
 		c.text = string(m.textPrefix(m.follow(server, c.valueRoute)))
 	}

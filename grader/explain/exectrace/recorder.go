@@ -50,11 +50,10 @@ type Recorder struct {
 	arriving map[int32]*Delivery // by goroutine: a delivery that gets the position of its next statement
 }
 
+// A write is a new version of a variable. Its position is unknown until it moves to the trace.
 type write struct {
-	name     Variable
-	value    []int64
-	text     string
-	isAbsent bool
+	name Variable
+	Version
 }
 
 // Costs, in the units of Recorder.Cost.
@@ -96,7 +95,8 @@ func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := &tracedServer{Server: factory(node, incarnation, seed), r: r, node: node, goroutines: map[uint32]int32{}}
 		s.log = newLogWatcher()
-		s.Server.(host.Probed).SetProbe(s.probe)
+		s.program = s.Server.(host.Probed)
+		s.program.SetProbe(s.probe)
 		r.running[node] = s.Server
 		return s
 	}
@@ -233,7 +233,8 @@ func (r *Recorder) flush() (goroutine int32) {
 		case Wrote:
 			w := r.writes[m.index]
 			key := variableKey{int(m.Server), w.name}
-			t.history[key] = append(t.history[key], Version{At: len(t.Marks), Value: w.value, text: w.text, isAbsent: w.isAbsent})
+			w.At = len(t.Marks)
+			t.history[key] = append(t.history[key], w.Version)
 		}
 		t.Marks = append(t.Marks, m)
 	}
@@ -248,8 +249,9 @@ func (r *Recorder) flush() (goroutine int32) {
 // into entries of the execution trace.
 type tracedServer struct {
 	sim.Server
-	r    *Recorder
-	node int
+	program host.Probed // the same server
+	r       *Recorder
+	node    int
 
 	address    uint64  // address of the server struct
 	cells      []*cell // the location and latest value of each traced variable
@@ -257,6 +259,7 @@ type tracedServer struct {
 	log        logWatcher
 	goroutines map[uint32]int32 // maps the address of a goroutine to its ID
 	goroutine  int32            // ID of the goroutine that hit the last probe
+	printed    uint64           // the size of the program's output when its latest basic block began
 	cellsStale bool             // the student's code ran after the cells were last read
 }
 
@@ -352,6 +355,7 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 			s.watchTakeover(m, block, goroutine, uint64(sp))
 		}
 		s.markBlock(block)
+		s.printed = s.program.Printed()
 		s.cellsStale = true
 		r.spend(1 + len(r.trace.blocks[block])/4)
 	}
@@ -396,5 +400,9 @@ func (s *tracedServer) readCells(m memory, inAssignment bool) {
 
 func (s *tracedServer) markWrite(c *cell) {
 	s.mark(Wrote, int32(len(s.r.writes)))
-	s.r.writes = append(s.r.writes, write{c.name, c.value, c.text, c.isAbsent})
+	s.r.writes = append(s.r.writes, s.writeOf(c))
+}
+
+func (s *tracedServer) writeOf(c *cell) write {
+	return write{c.name, Version{Value: c.value, Printed: s.printed, text: c.text, isAbsent: c.isAbsent}}
 }

@@ -18,6 +18,7 @@ type State struct {
 	Value      *Value // the state from At on
 	Previous   *Value // the state before At; nil if the server has just started
 	Boot       bool   // the state was made by the function that starts the server
+	Printed    uint64 // as in a Version
 }
 
 // stateIndex is a pseudo-variable. Each new State is recorded as a write to it, which orders the State among the
@@ -29,7 +30,7 @@ func (t *Trace) States() (list []State) {
 	for server := range t.Servers {
 		for _, v := range t.history[variableKey{server, stateIndex}] {
 			s := t.states[v.Element(0)]
-			s.At = v.At
+			s.At, s.Printed = v.At, v.Printed
 			list = append(list, s)
 		}
 	}

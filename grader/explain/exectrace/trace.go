@@ -120,10 +120,18 @@ type variableKey struct {
 type Version struct {
 	At    int
 	Value []int64
-	text  string // the beginning of a string, whose Value is only a checksum
-	// isAbsent is set for a field behind a nil pointer. Its Value is 0, which no report may show.
+	// Printed is the number of bytes that the server had printed since its start. It orders the change among the
+	// server's prints, which have no marks.
+	Printed uint64
+
+	text string // the beginning of a string, whose Value is only a checksum
+	// isAbsent is set for a field behind a nil pointer, and for a slice that is too large to read. No report may show
+	// its Value, which is 0 or empty.
 	isAbsent bool
 }
+
+// IsKnown reports whether v.Value is the value of the variable.
+func (v Version) IsKnown() bool { return v.At >= 0 && !v.isAbsent }
 
 // Element returns v.Value[i], or 0 if i is out of range.
 func (v Version) Element(i int) int64 {
@@ -171,6 +179,14 @@ func (t *Trace) Record(at int) *sim.Record {
 
 // RecordNumber returns the number, within the whole run, of the simulator event at t.Marks[at].
 func (t *Trace) RecordNumber(at int) int { return t.records[t.Marks[at].index].number }
+
+// RecordBefore returns the number, within the whole run, of the last stored simulator event before t.Marks[at], or -1.
+func (t *Trace) RecordBefore(at int) int {
+	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].at >= at }); n > 0 {
+		return t.records[n-1].number
+	}
+	return -1
+}
 
 // ViolatedAfter reports whether a property was violated immediately after the simulator event at t.Marks[at].
 func (t *Trace) ViolatedAfter(at int) bool {

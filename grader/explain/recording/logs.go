@@ -27,7 +27,7 @@ func (r *Recording) VariablesWithLogs(ctx context.Context) (*Variables, error) {
 		defer t.Close()
 
 		run := &r.Outcome.Run
-		if trace := t.Repeat(ctx, r.test, run, tracer.Extent{Until: sim.Never, Limit: debuggerCost}); trace != nil {
+		if trace := t.Repeat(ctx, r.test, run, tracer.Extent{Until: sim.Never, Limit: tracer.WholeRunCost}); trace != nil {
 			known := t.InferRoles(ctx, r.test, run.Seed, []*exectrace.Trace{trace})
 			v.Logs = known.LogHistory(trace)
 		}

@@ -19,9 +19,6 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// debuggerCost limits the execution trace of a run that a student examines (see package tracer).
-const debuggerCost = 5_000_000
-
 // A Recording is a run with the values of the student's variables after every [Step].
 type Recording struct {
 	Outcome *grader.Outcome
@@ -275,7 +272,7 @@ func (r *Recording) Trace(ctx context.Context, layer tracer.Layer) {
 	}
 	defer t.Close()
 
-	r.execTrace = t.Repeat(ctx, r.test, &r.Outcome.Run, tracer.Extent{Until: sim.Never, Limit: debuggerCost})
+	r.execTrace = t.Repeat(ctx, r.test, &r.Outcome.Run, tracer.Extent{Until: sim.Never, Limit: tracer.WholeRunCost})
 	r.nodeTrace = func(node int, until sim.Time) *exectrace.Trace { return r.traceNode(ctx, layer, node, until) }
 	for i := range r.Steps {
 		r.addLines(i)
@@ -417,6 +414,6 @@ func (r *Recording) traceNode(ctx context.Context, layer tracer.Layer, node int,
 		return nil
 	}
 	defer t.Close()
-	extent := tracer.Extent{Until: until, Limit: debuggerCost, Only: []int{node}, Stacks: true}
+	extent := tracer.Extent{Until: until, Limit: tracer.WholeRunCost, Only: []int{node}, Stacks: true}
 	return t.Repeat(ctx, r.test, &r.Outcome.Run, extent)
 }

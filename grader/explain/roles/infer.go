@@ -73,6 +73,24 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	return r
 }
 
+// Core lists the variables that probably hold a server's term, role, vote, log and commit index, and the index at which
+// its log begins. A field is "" if no name fits.
+type Core struct{ Term, Role, Vote, Log, Commit, Base variable }
+
+// GuessCore chooses the variables by their names alone, which takes no further run. Like Roles.Named, the result is no
+// evidence of a bug, so show each variable under the student's name for it.
+func GuessCore(t *exectrace.Trace) Core {
+	all := withoutPersister(t)
+	return Core{
+		Term:   all.numbers(termNames.likely...).first(),
+		Role:   all.numbers(roleNames.likely...).first(),
+		Vote:   all.numbers(VoteNames.likely...).first(),
+		Log:    all.lists(slices.Concat(LogNames.likely, EntryTermNames.likely)...).first(),
+		Commit: all.numbers(CommitNames.likely...).first(),
+		Base:   all.numbers(BaseNames.likely...).first(),
+	}
+}
+
 // withoutPersister returns the traced variables, except for the fields of the Persister. Until 2024, it is part of the
 // student's package, and its fields raftstate and snapshot would pass for the role and for Raft's own snapshot.
 func withoutPersister(t *exectrace.Trace) variables {

@@ -256,7 +256,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 	case sim.RecRespond:
 		return i18n.Sprintf(
 			"Start(%s) returns index %d, term %d",
-			"Start(%s) 返回索引 %d、任期 %d", formatCommand(e.data), int64(e.index), int64(e.term))
+			"Start(%s) 返回索引 %d、任期 %d", FormatCommand(e.data), int64(e.index), int64(e.term))
 	case sim.RecObserve:
 		switch {
 		case e.becomesLeader():
@@ -266,7 +266,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 		}
 		return i18n.Sprintf("enters term %d", "进入任期 %d", e.term)
 	case sim.RecApply:
-		return i18n.Sprintf("applies %s at index %d", "在索引 %[2]d 处应用 %[1]s", formatCommand(e.data), int64(e.index))
+		return i18n.Sprintf("applies %s at index %d", "在索引 %[2]d 处应用 %[1]s", FormatCommand(e.data), int64(e.index))
 	case sim.RecApplySnapshot:
 		return i18n.Sprintf("applies the snapshot up to index %d", "应用截至索引 %d 的快照", int64(e.index))
 	case sim.RecCrash:
@@ -289,7 +289,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 	case sim.RecReturn:
 		return i18n.Sprintf("gets %s", "得到 %s", shorten(string(e.data), maxDetail))
 	case sim.RecNote:
-		return i18n.Sprintf("note: %s %s", "标注：%s %s", e.name, formatCommand(e.data))
+		return i18n.Sprintf("note: %s %s", "标注：%s %s", e.name, FormatCommand(e.data))
 	case sim.RecSave:
 		return i18n.New("saves its state", "保存状态")
 	case sim.RecSend:

@@ -306,7 +306,7 @@ func (x *explainer) addApply(i int) {
 		x.addRow(i, "%v applies the snapshot up to index %d", "%v 应用截至索引 %d 的快照", x.node(e.node), int64(e.index))
 		return
 	}
-	x.addRow(i, "%v applies %s at index %d", "%v 在索引 %[3]d 应用 %[2]s", x.node(e.node), formatCommand(e.data), int64(e.index))
+	x.addRow(i, "%v applies %s at index %d", "%v 在索引 %[3]d 应用 %[2]s", x.node(e.node), FormatCommand(e.data), int64(e.index))
 }
 
 // addAccepted adds a row for the call of Start that put cmd at the given log index. It uses the last such call in
@@ -317,7 +317,7 @@ func (x *explainer) addAccepted(cmd []byte, index uint64, end int) int {
 		e := &x.events[i]
 		x.addRow(i,
 			"%v, leader of term %d, gives index %d to %s",
-			"任期 %[2]d 的领导者%[1]v 把索引 %[3]d 分配给 %[4]s", x.node(e.node), e.term, index, formatCommand(cmd))
+			"任期 %[2]d 的领导者%[1]v 把索引 %[3]d 分配给 %[4]s", x.node(e.node), e.term, index, FormatCommand(cmd))
 	}
 	return i
 }

@@ -314,8 +314,8 @@ func lastOn(events []event, node int, kinds ...sim.RecordKind) int {
 	return findLast(events, func(e *event) bool { return e.isOn(node, kinds...) })
 }
 
-// formatCommand returns a short form of a command.
-func formatCommand(b []byte) string { return shorten(wire.CommandText(b), 24) }
+// FormatCommand returns a short form of a command.
+func FormatCommand(b []byte) string { return shorten(wire.CommandText(b), 24) }
 
 // shorten replaces the middle of t with an ellipsis if t is longer than limit characters.
 func shorten(t string, limit int) string {

@@ -23,6 +23,9 @@ import (
 // limit.
 const SampleCost = 80_000
 
+// WholeRunCost is the limit for a run that a student examines, in the debugger or in its log.
+const WholeRunCost = 5_000_000
+
 // fuelPerCost converts loop iterations (fuel) to cost. This many iterations take about as long as one probe.
 const fuelPerCost = 40
 

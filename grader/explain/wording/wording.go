@@ -39,6 +39,9 @@ func Time(t sim.Time) string {
 	return fmt.Sprintf("%d.%06d s", t/sim.Second, t%sim.Second/sim.Microsecond)
 }
 
+// Milliseconds formats a virtual time as the sentences of a report do, such as "1.179 s".
+func Milliseconds(t sim.Time) string { return fmt.Sprintf("%.3f s", float64(t)/float64(sim.Second)) }
+
 // Number formats a number with at most two decimals.
 func Number(f float64) string {
 	s := strconv.FormatFloat(math.Round(f*100)/100, 'f', 2, 64) // 30.625 is 30.63, as in grade books and on the website

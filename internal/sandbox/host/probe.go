@@ -27,6 +27,8 @@ type Probed interface {
 	SetProbe(Probe)
 	// StackPointer returns the program's current Go stack pointer. It may be called only from the callback.
 	StackPointer() uint32
+	// Printed returns the number of bytes that the program has printed so far.
+	Printed() uint64
 }
 
 // MaxProbes is the number of calls of the Probe callback that are guaranteed while a server handles one event. In the
@@ -36,6 +38,9 @@ const MaxProbes = 1 << 21
 
 // StackPointer implements Probed.
 func (s *server) StackPointer() uint32 { return s.instance.stackPointer() }
+
+// Printed implements Probed.
+func (s *server) Printed() uint64 { return s.process.printedBytes }
 
 // SetProbe implements Probed.
 func (s *server) SetProbe(p Probe) { s.process.probe = p }

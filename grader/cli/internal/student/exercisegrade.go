@@ -110,7 +110,7 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 
 	c.noteEnvironment(program)
 	if f.prints.enabled {
-		err = r.showOutput(ctx, &f.prints, g, program, res)
+		err = r.showOutput(ctx, f, g, program, res)
 	}
 	return true, cmp.Or(err, exitStatus(failed))
 }
@@ -118,11 +118,11 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 // showOutput shows what the servers printed in the failure that r describes, or else in a test of the current exercise.
 // The program and res belong to the exercises' tests, and g to the Raft lab.
 func (r *exerciseReport) showOutput(
-	ctx context.Context, f *printsFlag, g *grading, program *grader.Program, res *grader.Result,
+	ctx context.Context, f *gradeFlags, g *grading, program *grader.Program, res *grader.Result,
 ) (err error) {
 	if r.verdict.Test == nil {
 		isCurrent := func(t *grader.TestResult) bool { return slices.Contains(r.exercise.Tests, t.Part+"/"+t.Name) }
-		return r.c.showOutput(ctx, f, program, res.Only(isCurrent))
+		return r.c.showOutput(ctx, &f.prints, program, res.Only(isCurrent), g.logOptions(f.show))
 	}
 
 	// If the exercises pass, an exam has failed. Its tests are in the Raft lab.
@@ -135,7 +135,7 @@ func (r *exerciseReport) showOutput(
 		}
 		defer program.Close()
 	}
-	return r.c.showOutput(ctx, f, program, explain.Alone(r.verdict.Test))
+	return r.c.showOutput(ctx, &f.prints, program, explain.Alone(r.verdict.Test), g.logOptions(f.show))
 }
 
 // gradeWithMissingCode handles a folder that lacks the starter code for exercise n. This happens if the learner raised

@@ -150,7 +150,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		if err != nil {
 			return err
 		}
-		if err := c.showOutput(ctx, &f.prints, program, visible); err != nil {
+		if err := c.showOutput(ctx, &f.prints, program, visible, g.logOptions(f.show)); err != nil {
 			return err
 		}
 	}

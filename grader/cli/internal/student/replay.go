@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/runlog"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/shell"
@@ -205,6 +206,7 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 	p := &replayOutcome{
 		name: file, program: program, test: tr, failure: r, fromFile: true, savedServer: r.Kind != "" && len(dirs) == 0,
 	}
+	p.logOptions = g.logOptions(f.show)
 	if !p.savedServer {
 		p.searchCommand = g.withFlags("grade --seeds 20")
 		if seed, ok := r.HuntSeed(); ok { // the tests may never show a bug that took a hunt to find
@@ -340,6 +342,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	}
 	tr, _ := chooseRun(res)
 	p := &replayOutcome{name: tr.Part + "/" + tr.Name, program: program, test: tr, failure: new(grader.Reproducer)}
+	p.logOptions = g.logOptions(f.show)
 	if tr.Failure != nil {
 		p.failure, err = program.Reproducer(tr)
 		if err != nil {
@@ -373,8 +376,9 @@ type replayOutcome struct {
 	program     *grader.Program
 	test        *grader.TestResult
 	failure     *grader.Reproducer // reproduces the run; empty if a test was selected by name and passed
-	fromFile    bool               // the run was saved, and not selected by name
-	savedServer bool               // program came from the saved file, and not from a folder
+	logOptions  runlog.Options
+	fromFile    bool // the run was saved, and not selected by name
+	savedServer bool // program came from the saved file, and not from a folder
 
 	repeatedHash  string            // the hash of the saved server's run with the saved seed, or ""
 	searchCommand string            // repeats the tests or the hunt on the folder; set if fromFile is, but not savedServer
@@ -465,7 +469,7 @@ func (c *Commands) reportReplay(
 
 	c.noteEnvironment(p.program)
 	if f.prints.enabled {
-		if err := c.showReplayOutput(ctx, &f.prints, p); err != nil {
+		if err := c.showReplayOutput(ctx, f, p); err != nil {
 			return err
 		}
 	}
@@ -481,7 +485,7 @@ func (c *Commands) reportReplay(
 }
 
 // showReplayOutput shows what the servers printed in a repeated run.
-func (c *Commands) showReplayOutput(ctx context.Context, f *printsFlag, p *replayOutcome) (err error) {
+func (c *Commands) showReplayOutput(ctx context.Context, f *replayFlags, p *replayOutcome) (err error) {
 	program := p.program
 	if p.fromFile { // the file has its own version of the test
 		program, _, err = p.failure.On(program)
@@ -489,7 +493,7 @@ func (c *Commands) showReplayOutput(ctx context.Context, f *printsFlag, p *repla
 			return session.NoVerdict(err)
 		}
 	}
-	return c.showOutput(ctx, f, program, explain.Alone(p.test))
+	return c.showOutput(ctx, &f.prints, program, explain.Alone(p.test), p.logOptions)
 }
 
 // printHashComparison prints whether a repeated run is identical to the saved run, by comparing the hashes of their

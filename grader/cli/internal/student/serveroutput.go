@@ -1,6 +1,7 @@
 package student
 
-// This file implements --prints, which shows everything that the servers and clients print in one run.
+// This file implements --prints. A terminal gets the log of a whole run, and so does a pipe with --prints=log. Any other
+// pipe gets exactly what the servers and clients print, for the student's own tools.
 
 import (
 	"bufio"
@@ -10,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,23 +20,40 @@ import (
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/runlog"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// A printsFlag is the state of --prints.
+// A printsFlag is the state of --prints. It implements pflag.Value.
 type printsFlag struct {
-	enabled bool
-	stdout  io.Writer // the real standard output; set by reserveStdout
+	enabled   bool
+	forcesLog bool      // the value is "log"
+	stdout    io.Writer // the real standard output; set by reserveStdout
 }
 
 func (c *Commands) addPrintsFlag(cmd *cobra.Command, f *printsFlag) {
-	cmd.Flags().BoolVar(&f.enabled, "prints", false, c.Tr("show everything that your code prints in one run",
-		"显示你的代码在一次运行中的全部输出"))
+	usage := c.Tr("show one whole run as a log, with your prints (for a pipe: --prints=log)",
+		"把一次完整的运行连同你的输出显示为日志（用于管道：--prints=log）")
+	cmd.Flags().VarPF(f, "prints", "", usage).NoOptDefVal = "true"
 }
 
-// reserveStdout sends the report to standard error if --prints is set, so that a pipe gets only the student's lines.
+// Type makes the help list the flag as a switch, without a value.
+func (f *printsFlag) Type() string   { return "bool" }
+func (f *printsFlag) String() string { return strconv.FormatBool(f.enabled) }
+
+func (f *printsFlag) Set(value string) error {
+	isOn, err := strconv.ParseBool(value)
+	f.forcesLog = value == "log"
+	f.enabled = isOn || f.forcesLog
+	if err != nil && !f.forcesLog {
+		return i18n.Errorf("write --prints or --prints=log", "请写 --prints 或 --prints=log")
+	}
+	return nil
+}
+
+// reserveStdout sends the report to standard error if --prints is set, so that a pipe gets only the run's lines.
 func (c *Commands) reserveStdout(f *printsFlag) error {
 	if !f.enabled {
 		return nil
@@ -56,20 +75,51 @@ func runToInspect(res *grader.Result) (*grader.TestResult, *grader.RunResult) {
 	return firstRun(res, grader.Passed)
 }
 
-// showOutput writes the output of the run that runToInspect chooses.
-func (c *Commands) showOutput(ctx context.Context, f *printsFlag, p *grader.Program, res *grader.Result) error {
+// logOptions returns the options for the log of a run, whose report has the options `show`.
+func (g *grading) logOptions(show report.Options) runlog.Options {
+	return runlog.Options{Verbose: show.Verbose, HideLines: g.hidesLines()}
+}
+
+// showOutput writes the log or the output of the run that runToInspect chooses.
+func (c *Commands) showOutput(ctx context.Context, f *printsFlag, p *grader.Program, res *grader.Result, o runlog.Options) error {
 	t, run := runToInspect(res)
 	if run == nil {
 		return session.NoVerdict(grader.ErrNoTests)
 	}
+	if !f.forcesLog && !session.IsTerminal(f.stdout) {
+		return c.copyOutput(ctx, f.stdout, p, t, run)
+	}
 
+	// The student has asked for the log, so nothing may push its end off the screen, or write over a pager.
+	c.WriteEnding()
+	fmt.Fprintln(c.Stderr)
+	return c.showLog(ctx, f.stdout, p, t, run, o)
+}
+
+// showLog writes the log of a run of the test t.
+func (c *Commands) showLog(
+	ctx context.Context, w io.Writer, p *grader.Program, t *grader.TestResult, run *grader.RunResult, o runlog.Options,
+) error {
+	log, err := runlog.New(ctx, p, t, run, o)
+	if err == nil {
+		err = c.Report(w, report.Options{}).Log(log)
+	}
+	if err != nil {
+		return session.NoVerdict(err)
+	}
+	return nil
+}
+
+// copyOutput writes what the servers and clients print in a run, unchanged.
+func (c *Commands) copyOutput(ctx context.Context, w io.Writer, p *grader.Program, t *grader.TestResult, run *grader.RunResult) error {
 	name := session.Printable(t.Part + "/" + t.Name)
 	if run.Output == 0 {
 		c.Note("\nYour code prints nothing in %s, seed %d.\n", "\n你的代码在 %s（种子 %d）中没有输出。\n", name, run.Seed)
 		fmt.Fprint(c.Stderr, session.Fit(c.Stderr, c.Tr(
-			"Turn your logging on in the servers' own code, because grade runs no _test.go file. "+
-				"Print to standard output or standard error, and not to a file.\n",
-			"请在服务器自己的代码里打开日志，因为 grade 不运行 _test.go 文件。请打印到标准输出或标准错误，不要写入文件。\n")))
+			"--prints=log shows the run without any prints. Or turn your logging on in the servers' own code, because grade "+
+				"runs no _test.go file. Print to standard output or standard error, and not to a file.\n",
+			"--prints=log 不需要任何输出就能显示这次运行。也可以在服务器自己的代码里打开日志，因为 grade 不运行 _test.go 文件。"+
+				"请打印到标准输出或标准错误，不要写入文件。\n")))
 		return nil
 	}
 	c.Note("\nOutput of %s, seed %d:\n", "\n%s（种子 %d）的输出：\n", name, run.Seed)
@@ -78,61 +128,48 @@ func (c *Commands) showOutput(ctx context.Context, f *printsFlag, p *grader.Prog
 	if err != nil {
 		return session.NoVerdict(err)
 	}
-	log := &timedLog{out: bufio.NewWriter(f.stdout)}
-	if session.IsTerminal(f.stdout) {
-		log = &timedLog{out: &session.LogWriter{Terminal: f.stdout}, showsTimes: true}
-	}
+	counter := &lineCounter{out: bufio.NewWriter(w)}
 	if run.Status == grader.Failed {
-		log.mark = t.Failure.Time
+		counter.mark = t.Failure.Time
 		if cause := t.Failure.Cause; cause != nil && cause.Time > 0 {
-			log.mark = cause.Time
+			counter.mark = cause.Time
 		}
 	}
 
-	err = rec.EachOutput(ctx, log.write)
-	if err := cmp.Or(err, log.out.Flush()); err != nil {
+	err = rec.EachOutput(ctx, counter.write)
+	if err := cmp.Or(err, counter.out.Flush()); err != nil {
 		return session.NoVerdict(err)
 	}
-	if run.Status == grader.Failed && !log.showsTimes {
+	if run.Status == grader.Failed {
 		c.Note("Up to the report's time %.3f s, your code printed %d of these %d lines.\n",
 			"到报告中的 %.3f s 为止，你的代码输出了前 %d 行（共 %d 行）。\n",
-			float64(log.mark)/float64(sim.Second), log.linesToMark, log.lines)
+			float64(counter.mark)/float64(sim.Second), counter.linesToMark, counter.lines)
 	}
 	return nil
 }
 
-// A timedLog relates a run's output to the times in the report. A student's own timestamps can't do that, because each
+// A lineCounter relates a run's output to the time in the report. A student's own timestamps can't do that, because each
 // server has its own clock, and a logger's stopwatch starts again after a crash.
-type timedLog struct {
-	out interface {
-		io.Writer
-		Flush() error
-	}
-	showsTimes bool     // begin each line with its virtual time; a pipe gets the lines unchanged
-	mark       sim.Time // the time of the cause, or else of the failure
+type lineCounter struct {
+	out  *bufio.Writer
+	mark sim.Time // the time of the cause, or else of the failure
 
 	lines, linesToMark int  // the lines that have begun: all, and those up to the mark
 	inLine             bool // the last line is incomplete
 }
 
-func (l *timedLog) write(at sim.Time, data []byte) error {
+func (l *lineCounter) write(at sim.Time, data []byte) error {
 	for piece := range bytes.Lines(data) {
 		if !l.inLine {
 			l.lines++
-			if l.showsTimes {
-				piece = fmt.Appendf(nil, "%7.3f s  %s", float64(at)/float64(sim.Second), piece)
-			}
 		}
-		if at <= l.mark {
-			l.linesToMark = l.lines
-		}
-
 		l.inLine = piece[len(piece)-1] != '\n'
-		if _, err := l.out.Write(piece); err != nil {
-			return err
-		}
 	}
-	return nil
+	if at <= l.mark {
+		l.linesToMark = l.lines
+	}
+	_, err := l.out.Write(data)
+	return err
 }
 
 // environmentNote explains why a variable from the student's shell, such as VERBOSE=1, has no effect. It returns "" if

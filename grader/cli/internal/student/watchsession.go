@@ -211,12 +211,12 @@ func (s *watchSession) writeExtras(ctx context.Context, r watchResult, res *grad
 	}
 
 	if r.testToFix() != nil {
-		return s.c.showOutput(ctx, &s.f.prints, r.program, r.explainable)
+		return s.c.showOutput(ctx, &s.f.prints, r.program, r.explainable, s.g.logOptions(s.f.show))
 	}
 	if _, run := runToInspect(res); run == nil || r.retried { // after a retry, all tests run next
 		return nil
 	}
-	return s.c.showOutput(ctx, &s.f.prints, r.program, res)
+	return s.c.showOutput(ctx, &s.f.prints, r.program, res, s.g.logOptions(s.f.show))
 }
 
 // show makes r the last result and displays it.

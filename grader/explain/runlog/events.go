@@ -1,0 +1,129 @@
+package runlog
+
+// This file repeats the run without an execution trace, and turns the simulator's records into entries.
+
+import (
+	"context"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/timeline"
+	"github.com/raftlab/raftlab/internal/lab/script"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/sim"
+)
+
+// A repetition is the run to describe.
+type repetition struct {
+	program *grader.Program
+	test    *script.Test
+	run     *grader.RunResult
+	end     sim.Time // the time of the failure, or sim.Never
+}
+
+// events returns all entries but the changes of variables, and the time of the last record. It includes every message.
+func (r *repetition) events(ctx context.Context) ([]entry, sim.Time) {
+	c := newCollector(r.test.Servers, r.test.Clients, timeline.MessagesOf(r.program))
+	c.end = r.end
+	r.program.Rerun(ctx, grader.Rerun{
+		Test: r.test, Run: r.run, Watch: c.watch, Overflow: c.addOutput, Done: func() bool { return c.hasEnded },
+		Wrap: func(servers sim.Factory, _ func() int64) sim.Factory { return host.WithWholeOutput(servers) },
+	})
+	return c.finish(), c.now
+}
+
+// A collector builds entries from the records of a run.
+type collector struct {
+	servers  int
+	now, end sim.Time
+	hasEnded bool
+	records  int // the number of records so far
+	entries  []entry
+
+	// The timeline words the events that reports show too. `read` is the number of its events that are in `entries`.
+	timeline *timeline.Timeline
+	read     int
+
+	network network
+	output  output
+	decoder *timeline.Messages
+	sent    map[uint64]*message // by ID
+}
+
+func newCollector(servers, clients int, decoder *timeline.Messages) *collector {
+	nodes := servers + clients
+	return &collector{
+		servers: servers, end: sim.Never, timeline: timeline.New(servers, clients),
+		network: newNetwork(servers, nodes), output: output{nodes: make([]nodeOutput, nodes)},
+		decoder: decoder, sent: map[uint64]*message{},
+	}
+}
+
+func (c *collector) watch(r *sim.Record) {
+	// After a liveness violation, the cluster keeps running so that the grader can find the stuck goroutines. And if
+	// the failure is a step that Raft forbids, a repetition goes on without a violation.
+	if r.Kind == sim.RecViolation || r.T > c.end {
+		c.hasEnded = true
+		return
+	}
+
+	c.now = r.T
+	if !c.network.continues(r) {
+		c.flushNetwork()
+	}
+	switch r.Kind {
+	case sim.RecCut, sim.RecHeal, sim.RecLink, sim.RecArm:
+		c.network.watch(r, c.records)
+	case sim.RecSend, sim.RecReceive, sim.RecDrop:
+		c.watchMessage(r)
+	case sim.RecPrint:
+		c.addOutput(r)
+	case sim.RecBoot:
+		c.output.restart(r.Node)
+		c.addEvent(r)
+	default:
+		c.addEvent(r)
+	}
+	c.records++
+}
+
+// addEvent adds the row that the event log of a report has for a record, if there is one.
+func (c *collector) addEvent(r *sim.Record) {
+	if r.Kind == sim.RecSave {
+		return // almost every step saves, and a change tells more
+	}
+
+	c.timeline.Watch(r)
+	var events []grader.TimelineEvent
+	events, c.read = c.timeline.Since(c.read, nil)
+	for _, event := range events {
+		e := entry{
+			Row:    Row{Kind: kindOf(r), Time: r.T, Node: event.Server, Text: event.What},
+			record: c.records, source: r.Kind, id: r.ID,
+		}
+		if r.Kind == sim.RecApply {
+			e.commands, e.index = []string{timeline.FormatCommand(r.Data)}, r.Index
+		}
+		c.entries = append(c.entries, e)
+	}
+}
+
+func kindOf(r *sim.Record) Kind {
+	switch r.Kind {
+	case sim.RecBoot, sim.RecCrash, sim.RecFreeze, sim.RecThaw:
+		return Fault
+	case sim.RecInvoke, sim.RecReturn:
+		return Operation
+	case sim.RecObserve:
+		if r.Status.Role == sim.Leader {
+			return Leader
+		}
+	}
+	return Event
+}
+
+func (c *collector) flushNetwork() { c.entries = append(c.entries, c.network.flush()...) }
+
+func (c *collector) finish() []entry {
+	c.flushNetwork()
+	return c.output.finish(c.entries)
+}

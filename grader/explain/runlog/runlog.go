@@ -1,0 +1,164 @@
+// Package runlog describes a whole run as one list of rows: the test's faults, the changes of the student's variables,
+// the clients' operations and the program's own output. It saves students from adding prints to their code. The grade
+// command and the website both show these rows, which package report draws.
+//
+// [New] repeats the run twice. A plain run yields the simulator's records and the output (events.go, network.go and
+// output.go). A run with an execution trace yields the changes of the variables, with their lines (changes.go). The
+// number of a simulator record orders the rows of both. The list is then made readable: the rows of one step are joined
+// (steps.go), the evidence of a failure is marked (failure.go), and repetitions are collapsed (collapse.go).
+//
+// A row states only what happened, in the student's own names for the variables. So it stays true even if the guess
+// about a variable's meaning is wrong.
+package runlog
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim"
+)
+
+// A Log is a whole run in order of time.
+type Log struct {
+	Test    string // such as "election/reelection"
+	Seed    uint64
+	Servers int // the nodes from this ID on are clients
+	Rows    []Row
+}
+
+// A Row is one line of a Log.
+type Row struct {
+	Kind Kind
+	Time sim.Time
+	Node int // the server or client, or -1
+	// Text is untrusted. In an Output row, it is a line that the program printed, without the line break.
+	Text i18n.Text
+
+	// File and Lines locate the statements that made the changes in Text, in the same order. File is "" if they are
+	// unknown.
+	File  string
+	Lines []int
+
+	// If Count is above 1, the row stands for that many similar rows, of which the last was at the time Until.
+	Count int
+	Until sim.Time
+
+	// IsMarked is set if the report's explanation of the failure rests on this row.
+	IsMarked bool
+}
+
+// A Kind classifies a Row.
+type Kind uint8
+
+// The kinds of rows.
+const (
+	Fault     Kind = iota // the test changes the network, or crashes, restarts or freezes a server
+	Event                 // a server does something that the test sees, such as applying a command
+	Leader                // a server becomes leader
+	Change                // variables get new values
+	Operation             // a client calls the service, or gets a result
+	Output                // the program prints a line
+	Message               // a node sends a request or a reply, or receives a late one
+	Note                  // a remark of the log itself, such as a count of the RPCs that it leaves out
+	Failure               // the failed check that ends the run, or the cause that the report found
+)
+
+// Options select the rows of a Log.
+type Options struct {
+	// Verbose adds every RPC and the changes of all variables, and collapses nothing.
+	Verbose bool
+	// HideLines omits Row.File and Row.Lines, for a course that wants students to find the faulty lines themselves.
+	HideLines bool
+}
+
+// An entry is a Row with the details that are needed to order, join, mark and collapse it.
+type entry struct {
+	Row
+
+	// record is the number of the simulator record that the entry shows, and `source` is that record's kind. An entry
+	// without a record, such as a change, has the number of the record before it, and the source 0.
+	record int
+	source sim.RecordKind
+	id     uint64 // of a client's operation
+
+	// An entry for applied commands has their texts, and the index of the last one.
+	commands []string
+	index    uint64
+
+	// printed is the number of bytes that the node had printed since its start. Only an Output and a Change have it.
+	printed uint64
+
+	message *message // for a Message
+	changes []change // for a Change, and for an entry that has taken over the changes of its step
+}
+
+// New repeats a run of the test t, and returns its log. If that run is the one that t.Failure describes, the log marks
+// the evidence, and ends with the failure.
+func New(ctx context.Context, p *grader.Program, t *grader.TestResult, run *grader.RunResult, o Options) (*Log, error) {
+	test, err := p.Lab().Test(t.Part, t.Name)
+	if err != nil {
+		return nil, err
+	}
+	var failure *grader.Failure
+	r := &repetition{program: p, test: test, run: run, end: sim.Never}
+	if run.Status == grader.Failed && t.Failure != nil && t.Failure.Seed == run.Seed {
+		failure, r.end = t.Failure, t.Failure.Time
+	}
+
+	events, end := r.events(ctx)
+	entries := merge(events, r.changes(ctx, o))
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+
+	if failure != nil {
+		markEvidence(entries, failure)
+	}
+	entries, hidden := selectMessages(entries, o.Verbose)
+	entries = joinSteps(entries)
+	if failure != nil {
+		entries = addFailure(entries, failure)
+	}
+	if !o.Verbose {
+		entries = addQuietPeriods(collapse(entries), hidden, end)
+	}
+	if run.Status == grader.Passed {
+		entries = append(entries, entry{Row: Row{Kind: Note, Time: end, Node: -1, Text: i18n.New("the test passes", "测试通过")}})
+	}
+
+	log := &Log{Test: t.Part + "/" + t.Name, Seed: run.Seed, Servers: test.Servers, Rows: make([]Row, len(entries))}
+	for i, e := range entries {
+		log.Rows[i] = e.Row
+	}
+	return log, nil
+}
+
+// merge inserts the changes of the variables among the other entries. Both lists are in order.
+func merge(events, changes []entry) []entry {
+	all := make([]entry, 0, len(events)+len(changes))
+	for _, e := range events {
+		for len(changes) > 0 && precedes(&changes[0], &e) {
+			all, changes = append(all, changes[0]), changes[1:]
+		}
+		all = append(all, e)
+	}
+	return append(all, changes...)
+}
+
+// precedes reports whether a change happened before an event. The execution trace only tells the last record before the
+// change, and doesn't count prints. So a print of the same step comes first if the change knew of its bytes.
+func precedes(c, e *entry) bool {
+	isOwnPrint := e.Kind == Output && e.Node == c.Node && e.Time == c.Time
+	if isOwnPrint && e.printed < c.printed {
+		return false
+	}
+	return e.record > c.record
+}
+
+// sortByRecord orders the changes of several traces. It keeps the order of those between the same two records.
+func sortByRecord(changes []entry) {
+	slices.SortStableFunc(changes, func(a, b entry) int { return cmp.Compare(a.record, b.record) })
+}

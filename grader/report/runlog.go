@@ -1,0 +1,154 @@
+package report
+
+// This file draws the log of a whole run, with one line for each row:
+//
+//	  0.444 s S2  becomes leader of term 1: role=leader             election.go:88
+//	  1.203 s     partition: S0 S1 | S2
+//	* 1.538 s S0  currentTerm=2 role=candidate votedFor=0     election.go:52,53,54
+//	  1.538 s S0  │ a line that the server printed
+
+import (
+	"bufio"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/internal/check"
+)
+
+// logCodeColumn is the column at which a row's source lines begin, unless its text is longer. They then fit into 80
+// columns, and are still near the text in a wide terminal.
+const logCodeColumn = 58
+
+// asciiLogSymbols replaces the symbols in the rows' own words.
+var asciiLogSymbols = strings.NewReplacer("→", "->", "←", "<-", "↔", "<->", "…", "...")
+
+// Log writes the log of a run. It wraps no line, so that a search finds whole rows.
+func (r *Report) Log(log *runlog.Log) error {
+	w := bufio.NewWriter(r.w)
+	w.WriteString(r.formatLogHeading(log) + "\n")
+	files := r.logFileNames(log)
+	for i := range log.Rows {
+		row := &log.Rows[i]
+		mark, name, nodeStyle := " ", "", r.style.plain
+		if row.IsMarked {
+			mark = r.style.bad("*")
+		}
+		if row.Node >= 0 {
+			name, nodeStyle = check.ShortName(row.Node, log.Servers), r.style.node(row.Node, log.Servers)
+		}
+
+		start := padLeft(wording.Milliseconds(row.Time), 8) + " "
+		text, textWidth := r.formatLogText(row, nodeStyle)
+		w.WriteString(mark + r.style.dim(start) + nodeStyle(pad(name, 3)) + " " + text)
+		if row.File != "" {
+			gap := max(2, logCodeColumn-len(mark+start)-4-textWidth)
+			w.WriteString(strings.Repeat(" ", gap) + r.style.dim(files[row.File]+":"+joinLineNumbers(row.Lines)))
+		}
+		w.WriteByte('\n')
+	}
+	return w.Flush()
+}
+
+// formatLogHeading names the run, and explains the symbols that its rows have.
+func (r *Report) formatLogHeading(log *runlog.Log) string {
+	var symbols []string
+	if slices.ContainsFunc(log.Rows, func(row runlog.Row) bool { return row.Kind == runlog.Output }) {
+		symbols = append(symbols, r.tr("%s your prints", "%s 你的输出", r.glyph.bar))
+	}
+	if slices.ContainsFunc(log.Rows, func(row runlog.Row) bool { return row.IsMarked }) {
+		symbols = append(symbols, r.tr("* in the report", "* 报告中提到"))
+	}
+
+	heading := r.style.bold(r.tr("Log of %s, seed %d", "%s（种子 %d）的日志", sanitize(log.Test), log.Seed))
+	if symbols != nil {
+		heading += r.style.dim(r.localize(inParentheses(r.join(symbols))))
+	}
+	return heading
+}
+
+// formatLogText returns the styled text of a row, with its count. The width is 0 for the program's output.
+func (r *Report) formatLogText(row *runlog.Row, nodeStyle func(...any) string) (text string, columns int) {
+	count := ""
+	if row.Count > 1 {
+		count = r.tr(" (%s%d until %s)", "（%s%d，直到 %s）", r.glyph.times, row.Count, wording.Milliseconds(row.Until))
+	}
+	if row.Kind == runlog.Output {
+		return nodeStyle(r.glyph.bar) + " " + r.formatPrintedLine(row.Text.En) + r.style.dim(count), 0
+	}
+
+	text = strings.ReplaceAll(r.localize(row.Text), "\n", " ")
+	if r.opts.ASCII {
+		text = asciiLogSymbols.Replace(text)
+	}
+	style := nodeStyle
+	switch row.Kind {
+	case runlog.Fault:
+		style = r.style.bold
+	case runlog.Leader:
+		style = func(a ...any) string { return r.style.bold(nodeStyle(a...)) }
+	case runlog.Message, runlog.Note:
+		style = r.style.dim
+	case runlog.Failure:
+		style = r.style.bad
+	case runlog.Event, runlog.Change, runlog.Operation, runlog.Output:
+	}
+	return style(text) + r.style.dim(count), width(text + count)
+}
+
+var tabOrColor = regexp.MustCompile(`\t|\x1b\[[\d;]*m`)
+
+// formatPrintedLine makes a line of the program's output safe for a terminal. It keeps the tabs, and also the colors if
+// the report has colors, because many students use both in their logs.
+func (r *Report) formatPrintedLine(line string) string {
+	if !strings.ContainsAny(line, "\t\x1b") {
+		return sanitize(line)
+	}
+
+	var safe strings.Builder
+	copied, hasColor := 0, false
+	for _, at := range tabOrColor.FindAllStringIndex(line, -1) {
+		safe.WriteString(sanitize(line[copied:at[0]]))
+		copied = at[1]
+		if code := line[at[0]:at[1]]; code == "\t" || r.opts.Color {
+			safe.WriteString(code)
+			hasColor = hasColor || code != "\t"
+		}
+	}
+	safe.WriteString(sanitize(line[copied:]))
+	if hasColor {
+		safe.WriteString("\x1b[0m")
+	}
+	return safe.String()
+}
+
+// logFileNames returns the name under which the log shows each file. It omits the folder to save room, unless two files
+// have the same name, as server.go does in the packages of a sharded service.
+func (r *Report) logFileNames(log *runlog.Log) map[string]string {
+	names, files := map[string]string{}, map[string]int{}
+	for i := range log.Rows {
+		if file := log.Rows[i].File; file != "" && names[file] == "" {
+			names[file] = path.Base(file)
+			files[path.Base(file)]++
+		}
+	}
+	for file, name := range names {
+		if files[name] > 1 {
+			name = file
+		}
+		names[file] = sanitize(name)
+	}
+	return names
+}
+
+func joinLineNumbers(lines []int) string {
+	texts := make([]string, len(lines))
+	for i, n := range lines {
+		texts[i] = strconv.Itoa(n)
+	}
+	return strings.Join(texts, ",")
+}
