@@ -79,25 +79,6 @@ func (a *app) analyze(args []js.Value) (any, error) {
 	return toJSON(analysis), nil
 }
 
-// maxPrints is the number of bytes that the page keeps from the end of a run's output.
-const maxPrints = 16 << 20
-
-// prints implements the JavaScript function prints(run). It repeats a run, and returns the output of its nodes.
-func (a *app) prints(args []js.Value) (any, error) {
-	if a.program == nil {
-		return nil, errNotOpen
-	}
-	var r grader.Run
-	if err := json.Unmarshal([]byte(args[0].String()), &r); err != nil {
-		return nil, fmt.Errorf("the run: %w", err)
-	}
-	text, omitted, err := explain.LastOutput(context.Background(), a.program, r, maxPrints)
-	if err != nil {
-		return nil, err
-	}
-	return toJSON(map[string]any{"text": text, "omittedLines": omitted}), nil
-}
-
 // loadOnReference loads a module that contains the open program's service on top of the reference Raft.
 func (a *app) loadOnReference(wasm []byte) (*grader.Program, error) {
 	o := a.opened

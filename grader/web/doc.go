@@ -29,8 +29,9 @@
 //     of the verdict, so it changes no result and delays no grading. In the bug clinic, that worker calls repair().
 //
 // The page for a checkout of MIT's course first calls contents() to list the labs and parts. Instead of review(), it
-// calls analyze(), warn() and report(), which produce the grade command's text report. It gets the whole
-// output of a run from prints().
+// calls analyze(), warn() and report(), which produce the grade command's text report.
+//
+// log() returns the log of a whole run, for that page, the lab pages and the bug clinic.
 //
 // hunt() searches random scenarios for a failure, and shrinks the scenario that fails. The website passes that
 // scenario to open(), which uses it instead of the lab's tests. The failure can then be shown and repeated like the

@@ -94,11 +94,11 @@ func Main() {
 		"schedule": jsFunc(a.updateSchedule),
 		"contents": jsFunc(a.listCheckout),
 		"analyze":  jsFunc(a.analyze),
-		"prints":   jsFunc(a.prints),
 		"warn":     jsFunc(a.addWarnings),
 		"report":   jsFunc(a.writeReport),
 
 		"compare":   jsFunc(a.compare),
+		"log":       jsFunc(a.writeLog),
 		"recording": jsFunc(a.recording),
 	})
 	select {}

@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"io"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
@@ -15,16 +14,8 @@ import (
 	"github.com/raftlab/raftlab/internal/sim/limits"
 )
 
-// WriteOutput repeats the run, and writes everything that its servers and clients print to w.
-func (r *Recording) WriteOutput(ctx context.Context, w io.Writer) error {
-	return r.EachOutput(ctx, func(_ sim.Time, data []byte) error {
-		_, err := w.Write(data)
-		return err
-	})
-}
-
-// EachOutput is like WriteOutput, but passes each piece of the output to a function, along with its virtual time. A
-// piece need not be a whole line. An error from the function ends the run.
+// EachOutput repeats the run, and passes everything that its servers and clients print to a function, along with its
+// virtual time. A piece need not be a whole line. An error from the function ends the run.
 func (r *Recording) EachOutput(ctx context.Context, handle func(sim.Time, []byte) error) error {
 	if r.Outcome.Run.Output == 0 {
 		return nil

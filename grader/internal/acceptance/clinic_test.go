@@ -18,6 +18,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/runlog"
 	"github.com/raftlab/raftlab/grader/internal/learn/casestudy"
 	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
@@ -28,7 +29,7 @@ import (
 )
 
 // The buggy server of each clinic case must violate the expected property, and the stored study must describe its run.
-// With -update, this test records the runs that the website plays, and their studies.
+// With -update, this test records the runs that the website plays, with their studies and logs.
 func TestClinicRuns(t *testing.T) {
 	t.Parallel()
 	for _, c := range clinicCases(t) {
@@ -63,9 +64,31 @@ func TestClinicRuns(t *testing.T) {
 				recordFailure(t, "../labs/clinic/runs/"+c.Name+".run", program, test)
 			}
 			checkStudy(t, c, program, grader.Run{Part: test.Part, Test: test.Name, Seed: c.Seed})
+			checkLog(t, c, program, test)
 			checkClue(t, c, program, test)
 		})
 	}
+}
+
+// checkLog compares the stored log of a case with its run. The file has one line for each row.
+func checkLog(t *testing.T, c clinic.Case, program *grader.Program, test *grader.TestResult) {
+	log, err := casestudy.LogOf(t.Context(), program, test)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, row := range log.Rows {
+		isCause := row.Kind == runlog.Failure && i < len(log.Rows)-1
+		if isCause || row.IsMarked || row.File != "" {
+			t.Errorf("the row %+v gives away an answer", row)
+		}
+	}
+
+	data, err := json.Marshal(log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := strings.ReplaceAll(string(data), `{"Kind":`, "\n"+`{"Kind":`) + "\n"
+	golden.Check(t, "internal/learn/casestudy/logs/"+c.Name+".json", text)
 }
 
 // checkClue checks that the timeline which grade clinic exports has an event that matches Case.Clue.

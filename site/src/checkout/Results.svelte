@@ -5,11 +5,12 @@
   import type { Lang } from '../base/lang.ts';
   import ProblemHeading from '../workbench/ProblemHeading.svelte';
   import ProblemList from '../workbench/ProblemList.svelte';
+  import RunLog from '../workbench/RunLog.svelte';
+  import { logOfRun } from '../workbench/runLog.ts';
   import { spokenError, spokenFirstProblem, spokenSentences } from '../workbench/spokenVerdict.ts';
   import TestReplay from '../workbench/TestReplay.svelte';
   import { countLabel, formatPoints, shownRunOf, stoppedEarly } from '../workbench/testRows.ts';
   import { checkoutMessages } from './messages.ts';
-  import Prints from './Prints.svelte';
   import type { ReportLink } from './reportLinks.ts';
   import SourceDialog from './SourceDialog.svelte';
   import type { CheckoutSession } from './session.svelte.ts';
@@ -47,7 +48,7 @@
     return failure && (verdict?.withCause(index) ?? Promise.resolve(failure));
   });
 
-  /** The recording waits for the analysis, which may choose another run. */
+  /** The recording and the log wait for the analysis, which may choose another run. */
   const program = $derived(analysis || !session.busy ? verdict : undefined);
 
   const available = $derived<Record<Tab, unknown>>({
@@ -109,7 +110,7 @@
       case 'replay':
         return jumpTo('replay', link.test);
       case 'prints':
-        return available.prints && jumpTo('prints');
+        return available.prints && jumpTo('prints', link.test);
       case 'races':
         return races?.races.length && jumpTo('problems');
       case 'part':
@@ -177,7 +178,14 @@
     />
   {:else if tab === 'prints'}
     {#key run}
-      <Prints {lang} pool={session.pool} program={verdict!} run={run!} />
+      {@const shown = { name, index, outcome: outcomes[index]! }}
+      <div class="prints">
+        {#if program}
+          <RunLog {lang} source={logOfRun(program, shown, { lang, withCause })} />
+        {:else}
+          <p>{m.analyzing}…</p>
+        {/if}
+      </div>
     {/key}
   {:else if tab === 'problems'}
     {@render list('')}
@@ -267,6 +275,9 @@
   }
   .repeat {
     margin-block: 0.4rem;
+  }
+  .prints {
+    block-size: max(20rem, var(--stage-height));
   }
   .shown {
     margin-inline-start: auto;

@@ -6,7 +6,8 @@ export type ReportLink =
   | { kind: 'test' | 'replay'; test: string; seed: number }
   | { kind: 'part'; part: string }
   | { kind: 'hints'; hints: number }
-  | { kind: 'races' | 'verbose' | 'rest' | 'prints' | 'reference' };
+  | { kind: 'prints'; test?: string }
+  | { kind: 'races' | 'verbose' | 'rest' | 'reference' };
 
 export interface Piece {
   text: string;
@@ -21,6 +22,8 @@ const ONE_RUN = String.raw`(\w+/\w+)(?: --seed (\d+))?${LAB_FLAGS}`;
 /** Splits a text at its links. `files` and `parts` list the checkout's paths and the names of the graded parts. */
 export function splitAtLinks(text: string, files: string[], parts: string[]): Piece[] {
   const rules: [string, (a: string, b: string | undefined) => ReportLink | false][] = [
+    // Of two matches at the same place, the earlier rule wins.
+    [`grade ${ONE_RUN} --prints`, (test) => ({ kind: 'prints', test })],
     [`grade ${ONE_RUN}`, (test, seed) => ({ kind: 'test', test, seed: Number(seed ?? 1) })],
     [
       `grade (?:debug|view) .*?${ONE_RUN}`,

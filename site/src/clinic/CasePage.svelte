@@ -23,6 +23,7 @@
   import { Variables } from '../player/variables.ts';
   import type { PanelTab } from '../player/view.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
+  import LogButton from '../workbench/LogButton.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
   import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, type Study } from './cases.ts';
   import EventChoice from './EventChoice.svelte';
@@ -39,6 +40,8 @@
     study: Study;
     /** The URL of the recorded failing run, which is gzipped JSON. */
     runUrl: string;
+    /** The log of that run, with ANSI colors. It has no marks and no source lines, which would give answers away. */
+    log: string;
     /** The descriptions of the properties that the learner can choose as the violated one, by property name. */
     properties: Record<string, Text>;
     /** All cases, for the navigation. */
@@ -46,7 +49,7 @@
     /** The URL of the next case, or of the list of cases if this is the last one. */
     nextHref: string;
   }
-  let { lang, name, clinicCase, study, runUrl, properties, cases, nextHref }: Props = $props();
+  let { lang, name, clinicCase, study, runUrl, log, properties, cases, nextHref }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
   const panes = new Panes('clinic');
@@ -213,6 +216,9 @@
         {:else}
           <p><button type="button" disabled={!info} onclick={showEnding}>{m.ending}</button></p>
         {/if}
+        <div class="whole-log">
+          <LogButton {lang} source={{ name, opensAtEnd: false, hasVerbose: false, read: async () => log }} />
+        </div>
         <Question
           lesson="clinic"
           question={propertyQuestion}
@@ -345,7 +351,8 @@
     margin-block-start: 1.1rem;
     scroll-margin: 1rem;
   }
-  section p {
+  section p,
+  .whole-log {
     margin-block-end: 0.7rem;
   }
   .lesson :global([tabindex="-1"]) {

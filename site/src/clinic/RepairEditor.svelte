@@ -11,18 +11,22 @@
   import type { Failure, Files } from '../grader/api.ts';
   import { CancelledError } from '../grader/workerClient.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
+  import type { TestRun } from '../livecluster/controller.svelte.ts';
   import type { BriefFailure } from '../player/decodedRun.ts';
   import FailureView from '../player/FailureView.svelte';
   import { bareFailure } from '../workbench/bareFailure.ts';
   import EditorPane from '../workbench/EditorPane.svelte';
   import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
+  import LogButton from '../workbench/LogButton.svelte';
   import { codeMessages } from '../workbench/messages.ts';
   import type { Panes } from '../workbench/panes.svelte.ts';
   import RepairVersions from '../workbench/RepairVersions.svelte';
+  import { logOfRun } from '../workbench/runLog.ts';
   import { spokenFailure, spokenSentences } from '../workbench/spokenVerdict.ts';
   import { StoredRepair } from '../workbench/storedRepair.svelte.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
+  import type { Verdict } from '../workbench/workerPool.ts';
   import type { Case, CheckedRepair, Fix } from './cases.ts';
   import { clinicMessages } from './messages.ts';
   import { RepairCheck } from './repairCheck.svelte.ts';
@@ -78,7 +82,11 @@
   // svelte-ignore state_referenced_locally
   const check: RepairCheck = new RepairCheck(workbench, clinicCase, file);
   const repaired = $derived(check.verdict !== undefined && !check.verdict.failed);
-  const ownFailure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
+  /** The index of the first failed run of the case's own test, or -1. */
+  const ownFailedRun = $derived(grading.outcomes.findIndex((o) => o?.failure));
+  const ownFailure = $derived(grading.outcomes[ownFailedRun]?.failure);
+  /** The run that belongs to check.verdict. */
+  let checked = $state.raw<CheckedRepair>();
   /** Whether the code is unchanged since it was graded. */
   const verdictIsCurrent = $derived(grading.graded?.version === version);
   /** The proposed fix that the editor's code matches exactly, if any. Its explanation appears with the verdict. */
@@ -105,10 +113,11 @@
     if (!downloads.workerPool || grading.phase) return;
 
     errorText = '';
+    checked = undefined;
     onchecked(undefined);
     try {
-      const repair = await check.run(files(), lang, keepRun(stored.snapshot, clinicCase.test));
-      if (repair) onchecked(repair);
+      checked = await check.run(files(), lang, keepRun(stored.snapshot, clinicCase.test));
+      if (checked) onchecked(checked);
     } catch (e) {
       errorText = e instanceof CancelledError ? cm.cancelled : String(e);
     }
@@ -220,12 +229,18 @@
           ongo={(_, line) => workbench.editor.goToLine(line)}
           oncause={() => highlight(failure)}
         />
+        {#if checked && check.verdict.outcome}
+          {@render logButton(checked.program, checked.run)}
+        {/if}
       </div>
     {:else if check.verdict}
       <Announce text={check.verdict.headline[lang]} isVerdict />
       <div class="card passed" data-verdict="passed" {@attach scrollIntoView}>
         <h2>{check.verdict.headline[lang]}</h2>
         {@render fixExplanation()}
+        {#if checked}
+          {@render logButton(checked.program, checked.run)}
+        {/if}
       </div>
     {:else if grading.verdict && ownFailure && verdictIsCurrent && !grading.phase}
       <Announce text={spokenFailure(lang, m.stillFails, bareFailure(ownFailure).opening)} isVerdict />
@@ -233,10 +248,22 @@
         <h2>{m.stillFails}</h2>
         <FailureView {lang} failure={bareFailure(ownFailure)} />
         {@render fixExplanation()}
+        {@render logButton(grading.verdict, {
+          name: clinicCase.test,
+          index: ownFailedRun,
+          outcome: grading.outcomes[ownFailedRun]!,
+        })}
       </div>
     {/if}
   </div>
 </EditorPane>
+
+{#snippet logButton(verdict: Verdict, run: TestRun)}
+  {@const onlyFile = { path: file, name: clinicCase.file }}
+  <div class="actions">
+    <LogButton {lang} source={logOfRun(verdict, run, { lang, onlyFile })} />
+  </div>
+{/snippet}
 
 {#snippet fixExplanation()}
   {#if matchingFix}

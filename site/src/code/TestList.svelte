@@ -5,9 +5,11 @@
   import type { Lang } from '../base/lang.ts';
   import type { Lab, ReportProblem } from '../grader/api.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
+  import LogButton from '../workbench/LogButton.svelte';
   import { codeMessages } from '../workbench/messages.ts';
   import ProblemHeading from '../workbench/ProblemHeading.svelte';
   import ProblemList from '../workbench/ProblemList.svelte';
+  import { logOfRun } from '../workbench/runLog.ts';
   import {
     formatPoints,
     hasOutcome,
@@ -95,6 +97,14 @@
     );
   });
   const failure = $derived(shownRow && outcomes[shownRow.failedRun]?.failure);
+  const log = $derived.by(() => {
+    // A log says nothing about code that is not written yet.
+    if (!verdict || !shownRow || !hasOutcome(shownRow) || failure?.unfinished) return undefined;
+
+    const index = shownRunOf(shownRow);
+    const run = { name: shownRow.name, index, outcome: verdict.outcomes[index]! };
+    return logOfRun(verdict, run, { lang, withCause: failure && verdict.withCause(index) });
+  });
 </script>
 
 <details class="tests" hidden={!expanded} bind:open={listOpen}>
@@ -148,12 +158,18 @@
       />
     {/key}
   {/if}
+  {#if log && (failure || expanded)}
+    <div class="actions"><LogButton {lang} source={log} /></div>
+  {/if}
 </div>
 <ProblemList {lang} {problems} shownTest={shownName} busy={!grading.races} {ongo} onshow={choose} {onrun} />
 
 <style>
   .explained {
     outline: none;
+  }
+  .actions {
+    margin-block: 0.35rem;
   }
   .mark.failed {
     color: var(--broken);

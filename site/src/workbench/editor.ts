@@ -157,7 +157,7 @@ const keepCursorAboveToolbar = EditorView.cursorScrollMargin.compute(['selection
  * When the page jumps to a line while the editor isn't focused, this handler scrolls only the editor. By default, the
  * whole page would scroll too, and on a phone it would move away from the task or the cluster.
  */
-const scrollEditorOnly = EditorView.scrollHandler.of((view, { head }) => {
+export const scrollEditorOnly = EditorView.scrollHandler.of((view, { head }) => {
   if (view.hasFocus) return false;
   view.scrollDOM.scrollTop = view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 2;
   return true;
@@ -171,24 +171,34 @@ function colorTheme(): Extension {
   ];
 }
 
-const readOnlyText = (path: string): Extension => [
-  lineNumbers(),
+/** The extensions for a read-only text. `label` is its name for screen readers. */
+export const plainText = (label: string): Extension => [
   EditorView.lineWrapping,
   EditorView.editable.of(false),
   EditorState.readOnly.of(true),
   EditorState.tabSize.of(2),
-  EditorView.contentAttributes.of({ 'aria-label': path }),
-  path.endsWith('.go') ? go() : [],
+  EditorView.contentAttributes.of({ 'aria-label': label }),
   editorPhrases(),
   colorTheme(),
   baseTheme,
 ];
 
-/** Shows a read-only text, and returns a function that removes it. If `line` is given, it is marked and focused. */
-export function mountReader(parent: Element, path: string, text: string, line?: number): () => void {
-  // Only the visible lines are in the document, so the browser's own search would miss the others.
-  const search = [keymap.of(searchKeymap), EditorView.contentAttributes.of({ tabindex: '0' })];
-  const view = new EditorView({ parent, doc: text, extensions: [readOnlyText(path), lineHighlight, search] });
+const readOnlyText = (path: string): Extension => [
+  lineNumbers(),
+  path.endsWith('.go') ? go() : [],
+  plainText(path),
+];
+
+/** Only the visible lines are in the document, so the browser's own search would miss the others. */
+export const searchableText: Extension = [
+  keymap.of(searchKeymap),
+  EditorView.contentAttributes.of({ tabindex: '0' }),
+];
+
+/** Shows a read-only file, and returns a function that removes it. The given line is marked and focused. */
+export function mountReader(parent: Element, path: string, text: string, line: number): () => void {
+  const extensions = [readOnlyText(path), lineHighlight, searchableText];
+  const view = new EditorView({ parent, doc: text, extensions });
   const { doc } = view.state;
   if (line && line <= doc.lines) {
     const main = { file: path, from: line, to: line };

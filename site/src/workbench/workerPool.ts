@@ -96,6 +96,8 @@ export interface Verdict extends CompiledProgram {
   review(): Promise<Review | undefined>;
   /** Repeats a few tests to find data races. The search is abandoned when the next grading starts. Never rejects. */
   races(): Promise<RaceCheck>;
+  /** Starts a worker for another analysis of the program. The caller must terminate it. */
+  createWorker(): GraderWorker;
 }
 
 /**
@@ -545,6 +547,7 @@ export class WorkerPool {
       review: () => (review ??= this.review(program, `[${rawOutcomes.join()}]`)),
       races: () => (races ??= this.findRaces(program, `[${rawOutcomes.join()}]`)),
       withCause,
+      createWorker: () => this.createWorker(),
       wasm: program.wasm,
       options: program.options,
     };

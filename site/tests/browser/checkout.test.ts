@@ -95,6 +95,12 @@ function assertSameReport(shown: string, dir: string, ...args: string[]): void {
   assert.deepEqual(wordsOf(shown.replace(verdictLine, '')), wordsOf(report.slice(0, -closing.length)));
 }
 
+/** Returns the file that the tab "Prints" saves. */
+async function saveLog(page: Page): Promise<string> {
+  const save = page.getByRole('button', { name: 'Save as a file' });
+  return (await captureDownload(page, () => save.click())).bytes.toString();
+}
+
 /** Asserts that the page shows the opening of the failure that the grade command explains. */
 async function assertSameOpening(page: Page, dir: string, part: string): Promise<void> {
   const [, again] = /^Run it: grade (.*)/m.exec(grade(dir, part))!;
@@ -213,13 +219,15 @@ test('a student replays a failure, reads its line and its prints, repeats it and
 
   const [, name, seed] = /(\w+\/\w+), seed (\d+)/.exec(await page.innerText('.tabs .shown'))!;
   const oneRun = ['--run', name!, '--seed', seed!, '--seeds', '1'];
-  await openTab(page, 'prints');
+  await openTab(page, 'report');
+  await page.getByRole('link', { name: '--prints' }).first().click();
+  await page.locator('.prints .marked', { hasText: 'the test fails' }).waitFor();
+  assert.deepEqual(await findAxeViolations(page), []);
   await page.getByRole('searchbox').fill('<b>asked 1');
-  assert.match(await page.innerText('.prints .cm-content'), /^(<b>asked 1 \d+\s*)+$/);
-  const saved = await captureDownload(page, () =>
-    page.getByRole('button', { name: 'Save as a file' }).click(),
-  );
-  assert.equal(saved.bytes.toString(), grade(dir, ...oneRun, '--prints'));
+  assert.match(await page.innerText('.prints .cm-content'), /^(.* S1 +│ <b>asked 1 \d+.*\n?)+$/);
+  assert.equal(await saveLog(page), grade(dir, ...oneRun, '--prints=log'));
+  await page.getByLabel('Every RPC').check();
+  assert.equal(await saveLog(page), grade(dir, ...oneRun, '--prints=log', '-v'));
 
   // The next grading starts with the failure.
   const [firstRun] = await takeRuns(page);
@@ -243,7 +251,10 @@ test('a student replays a failure, reads its line and its prints, repeats it and
   assertSameReport(await readReport(page), dir, '--run', name!, '--seed', '40', '--seeds', '3');
   assert.deepEqual(await takeRuns(page), [0, 1, 2]);
   await openTab(page, 'prints');
-  assert.match(await page.innerText('.prints .cm-content'), /<b>asked/);
+  assert.equal(
+    await saveLog(page),
+    grade(dir, '--run', name!, '--seed', '40', '--seeds', '1', '--prints=log'),
+  );
   assert.match(await page.innerText('.tabs .shown'), /seed 40/);
 
   await openTab(page, 'tests');

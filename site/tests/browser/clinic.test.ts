@@ -2,9 +2,12 @@
 // repair is compiled. coding-grading.test.ts compiles the repair of one case, and tests/long/clinic.test.ts covers all
 // cases.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { after, before, test } from 'node:test';
 import { clinicMessages } from '../../src/clinic/messages.ts';
-import { openSite, type Site } from './browser.ts';
+import { GRADE } from '../tools.ts';
+import { findAxeViolations } from './accessibility.ts';
+import { captureDownload, openSite, type Site } from './browser.ts';
 import { diagnose, readCase, readStudy } from './clinic.ts';
 import { stallRequests, TOOLCHAIN } from './coding.ts';
 
@@ -67,6 +70,21 @@ test('the details have the variables that matter, with the roles by name', async
 
   await page.getByLabel('Show all 16 variables').check();
   assert.equal(await names.count(), 16);
+  await page.close();
+});
+
+test('a case has the same log as in a terminal, without the compiler', async () => {
+  const { page, errors } = await site.open('zh/clinic/04-forgotten-vote/');
+  await page.waitForSelector('[data-case=on]');
+  await page.getByRole('button', { name: '完整日志' }).click();
+  await page.locator('dialog .cm-line', { hasText: 'votedFor=' }).first().waitFor();
+  assert.deepEqual(await findAxeViolations(page), []);
+
+  const saved = await captureDownload(page, () => page.getByRole('button', { name: '保存为文件' }).click());
+  const env = { ...process.env, LC_ALL: 'en_US.UTF-8' };
+  const inTerminal = execFileSync(GRADE, ['clinic', '4', '--prints=log', '--lang', 'zh'], { env });
+  assert.equal(saved.bytes.toString(), inTerminal.toString());
+  assert.deepEqual(errors, []);
   await page.close();
 });
 

@@ -55,6 +55,10 @@ export async function solve(site: Site, lang: 'en' | 'zh', name: string): Promis
   await page.waitForSelector('[data-verdict=passed]');
   await page.waitForSelector('[data-rule]');
 
+  await page.locator('[data-verdict=passed] [aria-haspopup=dialog]').click();
+  await page.locator('dialog .cm-line').first().waitFor();
+  await page.keyboard.press('Escape');
+
   // The player now shows the repaired run. Even after a reload, the failing run stays hidden until the learner presses
   // "Watch the bug".
   const failure = page.locator('.over .broken');

@@ -37,8 +37,9 @@ type clinicCase struct {
 
 // clinicFlags are the flags of grade clinic.
 type clinicFlags struct {
-	show report.Options
-	html string
+	show   report.Options
+	html   string
+	prints printsFlag
 	// caseHints is the number of the case's own hints to show. It is 0 without --hints, whose default is for reports.
 	caseHints int
 }
@@ -70,9 +71,11 @@ names. The end of your file lists the fields and methods that you can use.`,
 文件末尾列出了你可以使用的字段和方法。`),
 		Example: c.Tr(`  grade clinic                    list the cases
   grade clinic 4                  start case 4, or test your repair
+  grade clinic 4 --prints         show the failing run, or that of your repair, as a log
   grade clinic 4 --html run.html  also write the failing run as an HTML replay`,
 			`  grade clinic                    列出病例
   grade clinic 4                  开始病例 4，或测试你的修改
+  grade clinic 4 --prints         把失败的运行或你修改后的运行显示为日志
   grade clinic 4 --html run.html  同时把失败的运行写成 HTML 回放`),
 		Args: c.Args(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -101,6 +104,9 @@ names. The end of your file lists the fields and methods that you can use.`,
 				return i18n.Errorf("there is no case %q: expected a number from 1 to %d",
 					"没有病例 %q：应为 1 到 %d 之间的数", args[0], len(cases))
 			}
+			if err := c.reserveStdout(&f.prints); err != nil {
+				return err
+			}
 			f.show.Replay = func(*grader.TestResult, uint64) string { return "grade clinic " + args[0] + c.LangFlag() }
 			if cmd.Flags().Changed("hints") {
 				f.caseHints = f.show.Hints
@@ -111,6 +117,7 @@ names. The end of your file lists the fields and methods that you can use.`,
 
 	c.addHTMLFlag(cmd, &f.html)
 	c.addHintsFlag(cmd, &f.show)
+	c.addPrintsFlag(cmd, &f.prints)
 	return cmd
 }
 
@@ -132,13 +139,16 @@ func (c *Commands) runCase(ctx context.Context, f *clinicFlags, k *clinic.Case) 
 	}
 
 	err = c.testRepair(ctx, f, k, file, string(code))
-	if err != nil && ctx.Err() == nil && !c.JSON {
+	// Nothing may push the end of a log off the screen, unless the learner has asked for hints too.
+	endsWithLog := f.prints.enabled && f.caseHints == 0
+	if err != nil && ctx.Err() == nil && !c.JSON && !endsWithLog {
 		c.printCaseHints(f, k, study)
 	}
 	return err
 }
 
-// startCase leads the learner through the failing run, and writes the learner's file.
+// startCase leads the learner through the failing run, and writes the learner's file. With --prints, it only shows
+// that run.
 func (c *Commands) startCase(
 	ctx context.Context, f *clinicFlags, k *clinic.Case, study *casestudy.Study, file string,
 ) error {
@@ -150,6 +160,9 @@ func (c *Commands) startCase(
 		if err := c.exportFailingRun(ctx, f, k, code); err != nil {
 			return err
 		}
+	}
+	if f.prints.enabled {
+		return c.showCaseLog(f.prints.stdout, k)
 	}
 	// JSON output is not interactive, so skip the questions.
 	if c.JSON {

@@ -65,8 +65,21 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 		v.Failed.Failure = repair.PointingOnlyAt(v.Failed.Failure, file)
 		c.Report(c.Stdout, f.show).Failure(v.Failed)
 		fmt.Fprintln(c.Stdout)
+		if canRepeat && !f.prints.enabled {
+			c.Print("Whole log: %s --prints\n\n", "完整日志：%s --prints\n\n", f.show.Replay(nil, 0))
+		}
 		c.printParagraph(c.Tr("%v. Change %s and try again, or delete the file to start over.",
 			"%v。请修改 %s 再试，或删除这个文件重新开始。", v.Headline, file))
+	}
+
+	if f.prints.enabled {
+		shown := v.Failed
+		if shown == nil {
+			shown, _ = firstRun(res, grader.Passed) // the case's own test
+		}
+		if err := c.showRepairLog(ctx, &f.prints, program, shown, file); err != nil {
+			return err
+		}
 	}
 	return exitStatus(v.Result)
 }

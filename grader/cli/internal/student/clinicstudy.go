@@ -28,7 +28,9 @@ func (c *Commands) studyCase(k *clinic.Case, study *casestudy.Study, input *bufi
 	if err := c.askForProperty(k, study, input); err != nil {
 		return err
 	}
-	c.askForEvent(study, input)
+	if err := c.askForEvent(k, study, input); err != nil {
+		return err
+	}
 
 	c.Report(c.Stdout, report.Options{}).Text("", c.Tr(
 		"The function with the bug ran in that event. These are its executed lines, with their values.",
@@ -51,10 +53,15 @@ func (c *Commands) askForProperty(k *clinic.Case, study *casestudy.Study, input 
 
 	// A terminal has no player in which to watch the run.
 	c.printParagraph(c.Tr("The run ends like this: %v", "这次运行的结局：%v", study.Ending))
+	c.printParagraph(c.Tr("To see the whole run as a log, answer any question with l.",
+		"要查看整次运行的日志，可以在任何问题下输入 l。"))
 	c.printNumbered(c.Tr("Which property breaks?", "哪条性质被破坏了？"), meanings)
 	right := slices.Index(names, k.Property)
 	for {
-		answer := c.prompt(input, c.Tr("Number: ", "编号："), strconv.Itoa(right+1))
+		answer, err := c.promptInCase(k, input, c.Tr("Number: ", "编号："), strconv.Itoa(right+1))
+		if err != nil {
+			return err
+		}
 		switch i, ok := c.parseChoice(answer, len(names)); {
 		case !ok:
 		case i == right:
@@ -67,7 +74,7 @@ func (c *Commands) askForProperty(k *clinic.Case, study *casestudy.Study, input 
 }
 
 // askForEvent lets the learner look at events by their numbers. Only a further "y" submits an event as the answer.
-func (c *Commands) askForEvent(study *casestudy.Study, input *bufio.Scanner) {
+func (c *Commands) askForEvent(k *clinic.Case, study *casestudy.Study, input *bufio.Scanner) error {
 	var rows []string
 	for _, e := range study.Events {
 		rows = append(rows, fmt.Sprintf("%5.0f ms  %s", float64(e.Time)/1e6, e.What.In(c.Lang)))
@@ -85,12 +92,15 @@ func (c *Commands) askForEvent(study *casestudy.Study, input *bufio.Scanner) {
 			solution = "y"
 		}
 
-		answer := c.prompt(input, question, solution)
+		answer, err := c.promptInCase(k, input, question, solution)
+		if err != nil {
+			return err
+		}
 		isChosen := open >= 0 && (answer == "y" || answer == "yes")
 		switch {
 		case isChosen && open == study.Answer:
 			c.printParagraph(c.Tr("Right. ", "对。") + plainText(study.Events[open].Response.In(c.Lang)))
-			return
+			return nil
 		case isChosen:
 			c.printParagraph(c.Tr("No. ", "不对。") + study.Events[open].Response.In(c.Lang))
 			open = -1
@@ -110,6 +120,20 @@ func (c *Commands) printEvent(e casestudy.Event) {
 		r.Text("  - ", fact.In(c.Lang))
 	}
 	fmt.Fprintln(c.Stdout)
+}
+
+// promptInCase is like prompt. If the learner asks for the log of the case's run, it shows that log and asks again.
+func (c *Commands) promptInCase(k *clinic.Case, input *bufio.Scanner, question, solution string) (string, error) {
+	for {
+		answer := c.prompt(input, question, solution)
+		if answer != "l" && answer != "log" {
+			return answer, nil
+		}
+		if err := c.showCaseLog(c.Stdout, k); err != nil {
+			return "", err
+		}
+		fmt.Fprintln(c.Stdout)
+	}
 }
 
 // prompt returns the learner's next line in lower case. If the input has ended, it prints and returns `solution`.

@@ -2,7 +2,8 @@
 // broken property, find the first forbidden event, and read the code that ran.
 //
 // "make golden" stores each [Study] in the folder studies, and both the grade command and the website show the stored
-// one. The command can't study its own run, because another Go release gives a run with other times and leaders.
+// one. The command can't study its own run, because another Go release gives a run with other times and leaders. The
+// folder logs has the log of each run, for the same reason.
 //
 // The file choices.json only selects the events of each case. Every sentence about an event is derived from the run, so
 // that it is true of that event. Unlike the grader's diagnosis, which must understand any program, this package relies
@@ -27,7 +28,7 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-//go:embed choices.json studies/*.json
+//go:embed choices.json studies/*.json logs/*.json
 var files embed.FS
 
 // A Study has all that a case shows about its run. site/src/clinic/cases.ts mirrors it.

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/runlog"
 	"github.com/raftlab/raftlab/internal/check/propertyname"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -101,6 +102,19 @@ func PointingOnlyAt(whole *grader.Failure, file string) *grader.Failure {
 		f.Cause.Place = nil
 	}
 	return &f
+}
+
+// KeepLinesOf removes from a log the source lines outside the learner's file, whose path is `file`, because the rest of
+// the server is hidden. The log then calls that file `name`.
+func KeepLinesOf(log *runlog.Log, file, name string) {
+	for i := range log.Rows {
+		row := &log.Rows[i]
+		if row.File == file {
+			row.File = name
+		} else {
+			row.File, row.Lines = "", nil
+		}
+	}
 }
 
 // quotingOnly returns a copy of a failure that quotes only the files for which isShown is true.

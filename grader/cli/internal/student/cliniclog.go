@@ -1,0 +1,59 @@
+package student
+
+// This file implements --prints for grade clinic.
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/internal/learn/casestudy"
+	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
+	"github.com/raftlab/raftlab/grader/internal/learn/repair"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// showCaseLog writes the log of the run that the case's questions are about.
+func (c *Commands) showCaseLog(w io.Writer, k *clinic.Case) error {
+	log, err := casestudy.LoadLog(k)
+	if err == nil {
+		err = c.Report(w, report.Options{}).Log(log)
+	}
+	if err != nil {
+		return session.NoVerdict(err)
+	}
+	return nil
+}
+
+// showRepairLog writes the log or the output of a run of t on the learner's code, which is in `file`. It chooses the
+// run that t.Failure describes, or else the first one.
+func (c *Commands) showRepairLog(
+	ctx context.Context, f *printsFlag, p *grader.Program, t *grader.TestResult, file string,
+) error {
+	if !repair.CanRepeat(t) {
+		c.Note("grade: this failure has no log\n", "grade：这次失败没有日志\n")
+		return nil
+	}
+	run := &t.Runs[0]
+	if t.Failure != nil {
+		run = &t.Runs[slices.IndexFunc(t.Runs, func(r grader.RunResult) bool { return r.Seed == t.Failure.Seed })]
+	}
+	if !f.forcesLog && !session.IsTerminal(f.stdout) {
+		return c.copyOutput(ctx, f.stdout, p, t, run)
+	}
+
+	log, err := runlog.New(ctx, p, t, run, runlog.Options{})
+	if err == nil {
+		repair.KeepLinesOf(log, file, file)
+		fmt.Fprintln(c.Stderr)
+		err = c.Report(f.stdout, report.Options{}).Log(log)
+	}
+	if err != nil {
+		return session.NoVerdict(err)
+	}
+	return nil
+}
