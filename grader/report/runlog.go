@@ -43,7 +43,7 @@ func (r *Report) Log(log *runlog.Log) error {
 		}
 
 		start := padLeft(wording.Milliseconds(row.Time), 8) + " "
-		text, textWidth := r.formatLogText(row, nodeStyle)
+		text, textWidth := r.formatLogText(row, log.Servers, nodeStyle)
 		w.WriteString(mark + r.style.dim(start) + nodeStyle(pad(name, 3)) + " " + text)
 		if row.File != "" {
 			gap := max(2, logCodeColumn-len(mark+start)-4-textWidth)
@@ -72,10 +72,17 @@ func (r *Report) formatLogHeading(log *runlog.Log) string {
 }
 
 // formatLogText returns the styled text of a row, with its count. The width is 0 for the program's output.
-func (r *Report) formatLogText(row *runlog.Row, nodeStyle func(...any) string) (text string, columns int) {
+func (r *Report) formatLogText(row *runlog.Row, servers int, nodeStyle func(...any) string) (text string, columns int) {
 	count := ""
 	if row.Count > 1 {
 		count = r.tr(" (%s%d until %s)", "（%s%d，直到 %s）", r.glyph.times, row.Count, wording.Milliseconds(row.Until))
+	}
+	if row.Others != nil {
+		var names []string
+		for _, server := range row.Others {
+			names = append(names, check.ShortName(server, servers))
+		}
+		count = r.tr(" (also %s)", "（还有 %s）", strings.Join(names, " "))
 	}
 	if row.Kind == runlog.Output {
 		return nodeStyle(r.glyph.bar) + " " + r.formatPrintedLine(row.Text.En) + r.style.dim(count), 0

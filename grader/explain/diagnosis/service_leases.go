@@ -107,7 +107,7 @@ var tokenErased = &rule{
 // short report then leaves out.
 func (r *serviceRun) quoteOnlyLock(c *Cause, lines []Line) {
 	i := slices.IndexFunc(r.Statements, inFunction("MakeLock"))
-	if i < 0 || len(c.Lines) == 0 || path.Dir(c.Lines[0].File) != r.folderOf(r.Statements[i]) {
+	if i < 0 || len(c.Lines) == 0 || path.Dir(c.Lines[0].File) != r.FolderOf(r.Statements[i]) {
 		return
 	}
 
@@ -122,7 +122,7 @@ func (r *serviceRun) quoteOnlyLock(c *Cause, lines []Line) {
 
 	for _, p := range c.Paths {
 		for k, l := range p.Lines {
-			if path.Dir(l.File) != r.folderOf(r.Statements[i]) {
+			if path.Dir(l.File) != r.FolderOf(r.Statements[i]) {
 				p.Lines[k].IsDetail = true
 			}
 		}

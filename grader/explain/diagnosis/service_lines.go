@@ -7,7 +7,6 @@ package diagnosis
 
 import (
 	"go/ast"
-	"path"
 	"slices"
 	"strings"
 
@@ -64,13 +63,8 @@ func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 func (r *serviceRun) findFieldWrite(sent int, field string) int {
 	send := r.Statement(r.findInGoroutine(sent, calling("Call")))
 	return r.findPreceding(sent, func(s *statement) bool {
-		return r.fieldValue(s, field) != nil && send != nil && r.folderOf(s) == r.folderOf(send)
+		return r.fieldValue(s, field) != nil && send != nil && r.FolderOf(s) == r.FolderOf(send)
 	})
-}
-
-func (r *serviceRun) folderOf(s *statement) string {
-	file, _ := r.Position(s.Node.Pos())
-	return path.Dir(file)
 }
 
 // showRenumbering returns the line with which a clerk gave a retry of o another ID or sequence number, before the trace

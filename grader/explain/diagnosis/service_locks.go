@@ -59,10 +59,7 @@ func (r *serviceRun) findLockConflict() *lockConflict {
 }
 
 // inLockPackage returns a filter for the code of the lock, without that of its clerk.
-func (r *serviceRun) inLockPackage() filter {
-	i := slices.IndexFunc(r.Statements, inFunction("MakeLock"))
-	return func(s *statement) bool { return i >= 0 && r.folderOf(s) == r.folderOf(r.Statements[i]) }
-}
+func (r *serviceRun) inLockPackage() filter { return r.InPackageOf("MakeLock") }
 
 // callingClerk returns a filter for the statements with which the lock reads or writes a key.
 func (r *serviceRun) callingClerk() filter {

@@ -9,6 +9,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"path"
 	"slices"
 	"strings"
 
@@ -424,4 +425,20 @@ func (s *Statement) withNeighbors(unlisted func(*Statement) bool) (list []*State
 		list = append(list, first)
 	}
 	return list
+}
+
+// FolderOf returns the folder of a statement's file, and so identifies its package.
+func (c *Code) FolderOf(s *Statement) string {
+	file, _ := c.Position(s.Node.Pos())
+	return path.Dir(file)
+}
+
+// InPackageOf returns a filter for the statements in the folder that declares the named function, such as MakeLock.
+func (c *Code) InPackageOf(function string) func(*Statement) bool {
+	i := slices.IndexFunc(c.Statements, func(s *Statement) bool { return s.Function.Name.Name == function })
+	if i < 0 {
+		return func(*Statement) bool { return false }
+	}
+	folder := c.FolderOf(c.Statements[i])
+	return func(s *Statement) bool { return c.FolderOf(s) == folder }
 }

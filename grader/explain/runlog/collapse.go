@@ -33,7 +33,7 @@ func collapse(entries []entry) []entry {
 	ids := make([]int, len(entries))
 	for i := range entries {
 		e := &entries[i]
-		if e.IsMarked || e.Kind == Fault || e.Kind == Note {
+		if e.IsMarked || e.Kind == Fault || e.Kind == Note || e.Others != nil {
 			continue
 		}
 		l := likenessOf(e)
@@ -53,8 +53,8 @@ func likenessOf(e *entry) likeness {
 	switch e.Kind {
 	case Output:
 		l.text = l.text[len(logTimestamp.FindString(l.text)):]
-	case Change:
-		// Each election has a new term, but is no different otherwise.
+	case Change, Message:
+		// Each election has a new term, and each request a new serial number, but they are no different otherwise.
 		l.text, l.code = "", fmt.Sprint(e.File, e.Lines)
 		for _, c := range e.changes {
 			if c.isIncrement {
@@ -105,7 +105,7 @@ func appendRepetition(out, stretch []entry, ids []int) []entry {
 		row := &out[at]
 		row.Count++
 		row.Until = e.Time
-		if row.Kind == Change {
+		if row.Kind == Change || row.Kind == Message {
 			row.Text = describeRange(row.changes, e.changes)
 		}
 	}
@@ -114,12 +114,11 @@ func appendRepetition(out, stretch []entry, ids []int) []entry {
 
 // describeRange describes repeated changes by their first and last values, as in "currentTerm=3…9 votedFor=0".
 func describeRange(first, last []change) i18n.Text {
-	var parts []i18n.Text
-	for i, c := range first {
+	ranges := slices.Clone(first)
+	for i, c := range ranges {
 		if c.isIncrement {
-			c.text = c.text.Add(i18n.Verbatim("…" + last[i].value))
+			ranges[i].text = c.text.Add(i18n.Verbatim("…" + last[i].value))
 		}
-		parts = append(parts, c.text)
 	}
-	return i18n.Join(parts, i18n.Verbatim(" "))
+	return joinTexts(ranges)
 }

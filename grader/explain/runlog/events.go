@@ -4,9 +4,13 @@ package runlog
 
 import (
 	"context"
+	"strconv"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/timeline"
+	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -20,15 +24,16 @@ type repetition struct {
 	end     sim.Time // the time of the failure, or sim.Never
 }
 
-// events returns all entries but the changes of variables, and the time of the last record. It includes every message.
-func (r *repetition) events(ctx context.Context) ([]entry, sim.Time) {
+// watch repeats the run, and collects all entries but the changes of variables. That includes every message.
+func (r *repetition) watch(ctx context.Context) *collector {
 	c := newCollector(r.test.Servers, r.test.Clients, timeline.MessagesOf(r.program))
-	c.end = r.end
+	c.end, c.firstStudentLine = r.end, r.program.FirstStudentLine
 	r.program.Rerun(ctx, grader.Rerun{
 		Test: r.test, Run: r.run, Watch: c.watch, Overflow: c.addOutput, Done: func() bool { return c.hasEnded },
 		Wrap: func(servers sim.Factory, _ func() int64) sim.Factory { return host.WithWholeOutput(servers) },
 	})
-	return c.finish(), c.now
+	c.finish()
+	return c
 }
 
 // A collector builds entries from the records of a run.
@@ -38,6 +43,10 @@ type collector struct {
 	hasEnded bool
 	records  int // the number of records so far
 	entries  []entry
+	subject  subject
+
+	// firstStudentLine finds the student's innermost line in a stack.
+	firstStudentLine func(stack string) string
 
 	// The timeline words the events that reports show too. `read` is the number of its events that are in `entries`.
 	timeline *timeline.Timeline
@@ -50,8 +59,12 @@ type collector struct {
 }
 
 func newCollector(servers, clients int, decoder *timeline.Messages) *collector {
-	nodes := servers + clients
+	nodes, about := servers+clients, aboutRaft
+	if clients > 0 {
+		about = aboutService
+	}
 	return &collector{
+		subject: about,
 		servers: servers, end: sim.Never, timeline: timeline.New(servers, clients),
 		network: newNetwork(servers, nodes), output: output{nodes: make([]nodeOutput, nodes)},
 		decoder: decoder, sent: map[uint64]*message{},
@@ -80,6 +93,14 @@ func (c *collector) watch(r *sim.Record) {
 	case sim.RecBoot:
 		c.output.restart(r.Node)
 		c.addEvent(r)
+	case sim.RecInvoke:
+		if r.Name == "acquire" {
+			c.subject = aboutLock
+		}
+		c.addEvent(r)
+	case sim.RecNote:
+		c.addPause(r)
+		c.addEvent(r)
 	default:
 		c.addEvent(r)
 	}
@@ -107,6 +128,24 @@ func (c *collector) addEvent(r *sim.Record) {
 	}
 }
 
+// addPause adds a row if the record says that the test pauses a goroutine in the student's code.
+func (c *collector) addPause(r *sim.Record) {
+	length, stack, isPause := timeline.ParsePause(r)
+	if !isPause {
+		return
+	}
+	place := c.firstStudentLine(stack)
+	colon := strings.LastIndexByte(place, ':')
+	line, err := strconv.Atoi(place[colon+1:])
+	if err != nil {
+		return // the goroutine belongs to the kit
+	}
+
+	text := i18n.Sprintf("a goroutine is paused for up to %s", "一个 goroutine 被暂停，至多 %s", wording.Milliseconds(length))
+	row := Row{Kind: Fault, Time: r.T, Node: r.Node, Text: text, File: place[:colon], Lines: []int{line}}
+	c.entries = append(c.entries, entry{Row: row, record: c.records, source: r.Kind})
+}
+
 func kindOf(r *sim.Record) Kind {
 	switch r.Kind {
 	case sim.RecBoot, sim.RecCrash, sim.RecFreeze, sim.RecThaw:
@@ -123,7 +162,7 @@ func kindOf(r *sim.Record) Kind {
 
 func (c *collector) flushNetwork() { c.entries = append(c.entries, c.network.flush()...) }
 
-func (c *collector) finish() []entry {
+func (c *collector) finish() {
 	c.flushNetwork()
-	return c.output.finish(c.entries)
+	c.entries = c.output.finish(c.entries)
 }

@@ -51,6 +51,10 @@ func markEvidence(entries []entry, f *grader.Failure) {
 			e.IsMarked = moments[moment{e.Time, e.Node}]
 		case e.Kind == Operation:
 			e.IsMarked = operations[e.id] || records[e.record]
+		case e.Kind == Fault && e.Node < 0: // the row stands for many records
+			e.IsMarked = slices.ContainsFunc(f.Steps, func(s grader.TimelineEvent) bool {
+				return s.Record > 0 && e.firstRecord <= s.Record && s.Record <= e.record
+			})
 		default:
 			e.IsMarked = records[e.record]
 		}

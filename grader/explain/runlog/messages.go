@@ -5,6 +5,7 @@ package runlog
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
@@ -12,19 +13,21 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // A message is a request or a reply. Most are never shown, so it is decoded on demand.
 type message struct {
-	time     sim.Time
-	from, to string // such as "S1"
-	method   string
-	body     []byte
-	decoder  *timeline.Messages
-	isReply  bool
+	time                sim.Time
+	from, to            string // such as "S1"
+	method              string
+	body                []byte
+	decoder             *timeline.Messages
+	isReply, isToClient bool
 
 	hasArrived, isLost bool
+	isShown            bool // the log has a row for its sending
 }
 
 // lateAfter is the delay from which the arrival of a message gets a row. The course's unreliable network delivers most
@@ -36,7 +39,7 @@ func (c *collector) watchMessage(r *sim.Record) {
 	if r.Kind == sim.RecSend {
 		e.message = &message{
 			time: r.T, from: check.ShortName(r.Node, c.servers), to: check.ShortName(r.Peer, c.servers),
-			method: r.Name, body: r.Data, decoder: c.decoder, isReply: exectrace.IsReply(r),
+			method: r.Name, body: r.Data, decoder: c.decoder, isReply: exectrace.IsReply(r), isToClient: r.Peer >= c.servers,
 		}
 		c.sent[r.ID] = e.message
 		c.entries = append(c.entries, e)
@@ -52,55 +55,105 @@ func (c *collector) watchMessage(r *sim.Record) {
 		m.isLost = !m.hasArrived
 		return
 	}
-	if m.hasArrived || r.T-m.time >= lateAfter {
-		e.message = m
-		c.entries = append(c.entries, e)
-	}
+	e.message, e.isLate = m, m.hasArrived || r.T-m.time >= lateAfter
+	c.entries = append(c.entries, e)
 	m.hasArrived, m.isLost = true, false
 }
 
-// selectMessages words the messages that the log shows: all of them, or only the marked ones. It removes the others, and
-// returns the requests among them.
-func selectMessages(entries []entry, showsAll bool) (kept []entry, hidden []*message) {
-	kept = entries[:0]
-	for _, e := range entries {
+// messageFilter returns a function that reports whether the log shows an entry of the kind Message. It must be called in
+// the order of the log.
+func (c *collector) messageFilter(verbose bool) func(*entry) bool {
+	return func(e *entry) bool {
+		isSend, m := e.source == sim.RecSend, e.message
 		switch {
-		case e.Kind != Message:
-		case showsAll || e.IsMarked:
-			e.Text = e.message.describe(e.source)
-		default:
-			if e.source == sim.RecSend && !e.message.isReply {
-				hidden = append(hidden, e.message)
+		case e.IsMarked:
+			return true
+		case verbose:
+			return isSend || e.isLate
+		case c.subject != aboutLock:
+			return false
+		case e.Node >= c.servers: // a client sends a request, or receives a reply
+			return !m.isShown || e.isLate
+		}
+		return isSend && m.isLost && m.isToClient
+	}
+}
+
+// selectMessages words the messages that the log shows. It removes the others, and returns the requests among them.
+func selectMessages(entries []entry, shows func(*entry) bool, senders map[int]sourceLine) (kept []entry, hidden []*message) {
+	kept = entries[:0]
+	latest := map[[2]string][]change{} // the fields of the latest request, by sender and method
+	for _, e := range entries {
+		m := e.message
+		isRequest := e.source == sim.RecSend && !m.isReply
+		if e.Kind == Message && !shows(&e) {
+			if isRequest {
+				hidden = append(hidden, m)
 			}
 			continue
+		}
+
+		if e.Kind == Message {
+			m.isShown = true
+			e.changes = append([]change{{text: m.describe(&e)}}, m.fields()...)
+			e.Text = joinTexts(e.changes)
+		}
+		if isRequest {
+			key := [2]string{m.from, m.method}
+			findIncrements(latest[key], e.changes)
+			latest[key] = e.changes
+			if sender, ok := senders[e.record]; ok {
+				e.File, e.Lines = sender.file, []int{sender.line}
+			}
 		}
 		kept = append(kept, e)
 	}
 	return kept, hidden
 }
 
+// findIncrements marks the fields of a request that are 1 above those of the previous one, such as a serial number.
+func findIncrements(previous, fields []change) {
+	for i := range min(len(previous), len(fields)) {
+		before, err := strconv.ParseInt(previous[i].value, 10, 64)
+		fields[i].isIncrement = err == nil && fields[i].value == strconv.FormatInt(before+1, 10)
+	}
+}
+
 // name returns the method without its type, as in "AppendEntries".
 func (m *message) name() string { return m.method[strings.LastIndexByte(m.method, '.')+1:] }
 
-// describe returns the text for the message's RecSend or RecReceive.
-func (m *message) describe(record sim.RecordKind) (text i18n.Text) {
+// describe returns the words before the fields, for the entry in which the message is sent or received.
+func (m *message) describe(e *entry) i18n.Text {
 	name := i18n.Verbatim(m.name())
 	if m.isReply {
 		name = i18n.Sprintf("%s reply", "%s 的回复", m.name())
 	}
 
 	switch {
-	case record == sim.RecReceive:
-		text = i18n.Sprintf("← %s %v, sent at %s", "← %s %v，发送于 %s", m.from, name, wording.Milliseconds(m.time))
+	case e.isLate:
+		return i18n.Sprintf("← %s %v (sent at %s)", "← %s %v（发送于 %s）", m.from, name, wording.Milliseconds(m.time))
+	case e.source == sim.RecReceive:
+		return i18n.Verbatim("← " + m.from + " ").Add(name)
 	case m.isLost:
-		text = i18n.Sprintf("→ %s %v (lost)", "→ %s %v（丢失）", m.to, name)
-	default:
-		text = i18n.Verbatim("→ " + m.to + " ").Add(name)
+		return i18n.Sprintf("→ %s %v (lost)", "→ %s %v（丢失）", m.to, name)
 	}
-	if fields := m.decoder.Fields(m.body); fields != "" {
-		text = text.Add(i18n.Verbatim(" " + fields))
+	return i18n.Verbatim("→ " + m.to + " ").Add(name)
+}
+
+// fields returns the fields of the message, or nothing if it can't be decoded.
+func (m *message) fields() (list []change) {
+	values := m.decoder.Values(m.body)
+	if len(values) != 1 {
+		return nil
 	}
-	return text
+	if values[0].Kind != "struct" {
+		return []change{{text: i18n.Verbatim(values[0].WithLongStrings())}}
+	}
+	for _, f := range values[0].Fields {
+		alone := payload.Value{Kind: "struct", Fields: []payload.Field{f}}
+		list = append(list, change{name: f.Name, value: f.Value.Text, text: i18n.Verbatim(alone.WithLongStrings())})
+	}
+	return list
 }
 
 // quietPeriod is the time without a row from which the log counts the RPCs. It spans several heartbeats of most Rafts,

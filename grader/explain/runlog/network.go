@@ -20,10 +20,10 @@ type network struct {
 	isCut   [][]bool  // by sender and receiver
 	shown   i18n.Text // the latest description of the cuts
 
-	time     sim.Time
-	record   int       // the number of the latest gathered record
-	hasCuts  bool      // a link was cut or restored
-	settings []setting // the other changes
+	time        sim.Time
+	first, last int       // the numbers of the gathered records
+	hasCuts     bool      // a link was cut or restored
+	settings    []setting // the other changes
 }
 
 // A setting is a property that the test has given to some links, such as their rate of loss.
@@ -43,11 +43,18 @@ func newNetwork(servers, nodes int) network {
 
 // continues reports whether a record can belong to the same action of the test as the gathered ones.
 func (n *network) continues(r *sim.Record) bool {
-	return r.T == n.time && slices.Contains([]sim.RecordKind{sim.RecCut, sim.RecHeal, sim.RecLink, sim.RecArm, sim.RecLine}, r.Kind)
+	switch r.Kind {
+	case sim.RecCut, sim.RecHeal, sim.RecLink, sim.RecArm, sim.RecLine:
+		return r.T == n.time
+	}
+	return false
 }
 
 func (n *network) watch(r *sim.Record, number int) {
-	n.time, n.record = r.T, number
+	if !n.hasCuts && n.settings == nil {
+		n.first = number
+	}
+	n.time, n.last = r.T, number
 	switch {
 	case r.Kind == sim.RecCut, r.Kind == sim.RecHeal:
 		n.isCut[r.Node][r.Peer] = r.Kind == sim.RecCut
@@ -74,7 +81,8 @@ func (n *network) set(what i18n.Text, from, to int) {
 // flush returns the rows for the gathered changes.
 func (n *network) flush() (rows []entry) {
 	add := func(text i18n.Text) {
-		rows = append(rows, entry{Row: Row{Kind: Fault, Time: n.time, Node: -1, Text: text}, record: n.record, source: sim.RecCut})
+		row := Row{Kind: Fault, Time: n.time, Node: -1, Text: text}
+		rows = append(rows, entry{Row: row, firstRecord: n.first, record: n.last})
 	}
 	for _, s := range n.settings {
 		if s.links == nil {

@@ -2,19 +2,17 @@
 // the clients' operations and the program's own output. It saves students from adding prints to their code. The grade
 // command and the website both show these rows, which package report draws.
 //
-// [New] repeats the run twice. A plain run yields the simulator's records and the output (events.go, network.go and
-// output.go). A run with an execution trace yields the changes of the variables, with their lines (changes.go). The
-// number of a simulator record orders the rows of both. The list is then made readable: the rows of one step are joined
-// (steps.go), the evidence of a failure is marked (failure.go), and repetitions are collapsed (collapse.go).
+// [New] repeats the run twice. A plain run yields the simulator's records and the output (events.go, network.go,
+// messages.go and output.go). A run with an execution trace yields the changes of the variables, with their lines
+// (changes.go, raft.go and service.go). The number of a simulator record orders the rows of both. The list is then made
+// readable: related rows are joined (join.go), the evidence of a failure is marked (failure.go), and repetitions are collapsed (collapse.go).
 //
 // A row states only what happened, in the student's own names for the variables. So it stays true even if the guess
 // about a variable's meaning is wrong.
 package runlog
 
 import (
-	"cmp"
 	"context"
-	"slices"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -41,6 +39,9 @@ type Row struct {
 	// unknown.
 	File  string
 	Lines []int
+
+	// Others lists the servers that made the same change soon after Node, as the replicas of a service do.
+	Others []int
 
 	// If Count is above 1, the row stands for that many similar rows, of which the last was at the time Until.
 	Count int
@@ -74,15 +75,25 @@ type Options struct {
 	HideLines bool
 }
 
+// A subject is the code that a test is about, which the log therefore shows most closely.
+type subject uint8
+
+const (
+	aboutRaft    subject = iota // the log has the term, role, vote, log and commit index of each server
+	aboutService                // the log has all variables of the service
+	aboutLock                   // the log has the requests of the clients, because a lock has no server of its own
+)
+
 // An entry is a Row with the details that are needed to order, join, mark and collapse it.
 type entry struct {
 	Row
 
 	// record is the number of the simulator record that the entry shows, and `source` is that record's kind. An entry
 	// without a record, such as a change, has the number of the record before it, and the source 0.
-	record int
-	source sim.RecordKind
-	id     uint64 // of a client's operation
+	record      int
+	source      sim.RecordKind
+	firstRecord int    // for a change of the network, whose `record` is its last one
+	id          uint64 // of a client's operation
 
 	// An entry for applied commands has their texts, and the index of the last one.
 	commands []string
@@ -92,7 +103,8 @@ type entry struct {
 	printed uint64
 
 	message *message // for a Message
-	changes []change // for a Change, and for an entry that has taken over the changes of its step
+	isLate  bool     // the message arrives long after it was sent, or for the second time
+	changes []change // the parts of the text of a Change or a Message
 }
 
 // New repeats a run of the test t, and returns its log. If that run is the one that t.Failure describes, the log marks
@@ -108,29 +120,36 @@ func New(ctx context.Context, p *grader.Program, t *grader.TestResult, run *grad
 		failure, r.end = t.Failure, t.Failure.Time
 	}
 
-	events, end := r.events(ctx)
-	entries := merge(events, r.changes(ctx, o))
+	seen := r.watch(ctx)
+	traced := r.readTraces(ctx, seen.subject, o.Verbose)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 
+	entries := merge(seen.entries, traced.changes)
 	if failure != nil {
 		markEvidence(entries, failure)
 	}
-	entries, hidden := selectMessages(entries, o.Verbose)
+	entries, hidden := selectMessages(entries, seen.messageFilter(o.Verbose), traced.senders)
+	if seen.subject == aboutService && !o.Verbose {
+		entries = joinReplicas(entries)
+	}
 	entries = joinSteps(entries)
 	if failure != nil {
 		entries = addFailure(entries, failure)
 	}
 	if !o.Verbose {
-		entries = addQuietPeriods(collapse(entries), hidden, end)
+		entries = addQuietPeriods(collapse(entries), hidden, seen.now)
 	}
 	if run.Status == grader.Passed {
-		entries = append(entries, entry{Row: Row{Kind: Note, Time: end, Node: -1, Text: i18n.New("the test passes", "测试通过")}})
+		entries = append(entries, entry{Row: Row{Kind: Note, Time: seen.now, Node: -1, Text: i18n.New("the test passes", "测试通过")}})
 	}
 
 	log := &Log{Test: t.Part + "/" + t.Name, Seed: run.Seed, Servers: test.Servers, Rows: make([]Row, len(entries))}
 	for i, e := range entries {
+		if o.HideLines {
+			e.File, e.Lines = "", nil
+		}
 		log.Rows[i] = e.Row
 	}
 	return log, nil
@@ -156,9 +175,4 @@ func precedes(c, e *entry) bool {
 		return false
 	}
 	return e.record > c.record
-}
-
-// sortByRecord orders the changes of several traces. It keeps the order of those between the same two records.
-func sortByRecord(changes []entry) {
-	slices.SortStableFunc(changes, func(a, b entry) int { return cmp.Compare(a.record, b.record) })
 }

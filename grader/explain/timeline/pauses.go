@@ -39,15 +39,23 @@ func (tl *Timeline) watchPauses(r *sim.Record) bool {
 		}
 	}
 
-	if r.Kind != sim.RecNote || r.Name != wire.NoteHold {
-		return false
-	}
-	length, stack, _ := strings.Cut(string(r.Data), " ")
-	if d, err := time.ParseDuration(length); err == nil {
-		p := pause{server: r.Node, from: r.T, to: r.T + sim.Time(d), stack: stack}
+	length, stack, isPause := ParsePause(r)
+	if length > 0 {
+		p := pause{server: r.Node, from: r.T, to: r.T + length, stack: stack}
 		tl.pauses = append(tl.pauses[max(0, len(tl.pauses)-keptPauses):], p)
 	}
-	return true
+	return isPause
+}
+
+// ParsePause reports whether r is the start of a goroutine's pause. It also returns the longest that the pause can last,
+// which is 0 in a malformed record, and the goroutine's stack.
+func ParsePause(r *sim.Record) (length sim.Time, stack string, ok bool) {
+	if r.Kind != sim.RecNote || r.Name != wire.NoteHold {
+		return 0, "", false
+	}
+	text, stack, _ := strings.Cut(string(r.Data), " ")
+	d, _ := time.ParseDuration(text)
+	return sim.Time(d), stack, true
 }
 
 // DescribePauses returns up to four sentences (shownPauses) about goroutines that were paused before a violation.

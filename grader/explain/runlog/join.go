@@ -1,9 +1,10 @@
 package runlog
 
-// This file joins the rows of one step, in which a server handles one event. For example, a candidate's new term, role
-// and vote share a row.
+// This file joins related rows. A candidate's new term, role and vote share a row, because they are of one step, in which
+// a server handles one event. And the replicas of a service share the row of a change that they all make.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -60,7 +61,8 @@ func joinTo(step []entry, e *entry) bool {
 
 func canJoin(a, b *entry) bool {
 	next := b.changes[0]
-	if slices.ContainsFunc(a.changes, func(c change) bool { return c.name == next.name }) {
+	isOverwrite := slices.ContainsFunc(a.changes, func(c change) bool { return c.name == next.name })
+	if isOverwrite || !slices.Equal(a.Others, b.Others) {
 		return false
 	}
 	if a.changes[0].isInitial || next.isInitial {
@@ -106,4 +108,38 @@ func joinCommands(last, e *entry) bool {
 	last.Text = i18n.Sprintf("applies %s at indexes %d-%d", "在索引 %[2]d-%[3]d 处应用 %[1]s",
 		strings.Join(shown, " "), int64(e.index)-int64(n-1), int64(e.index))
 	return true
+}
+
+// replicaDelay is the time within which a change counts as a replica's copy of another. A follower learns of a commit
+// with the next heartbeat at the latest.
+const replicaDelay = 200 * sim.Millisecond
+
+// joinReplicas removes the changes that repeat an earlier one of another server, and adds their servers to that row. A
+// server that goes its own way then stands out. No change moves past one of the test's faults.
+func joinReplicas(entries []entry) []entry {
+	kept := entries[:0]
+	originals := map[string][]int{} // the indexes in `kept` of the recent changes, by text and line
+	for _, e := range entries {
+		if e.Kind == Fault {
+			clear(originals)
+		}
+		if e.Kind != Change {
+			kept = append(kept, e)
+			continue
+		}
+
+		key := fmt.Sprint(e.Text.En, e.File, e.Lines)
+		recent := slices.DeleteFunc(originals[key], func(i int) bool { return e.Time-kept[i].Time > replicaDelay })
+		i := slices.IndexFunc(recent, func(i int) bool { return kept[i].Node != e.Node && !slices.Contains(kept[i].Others, e.Node) })
+		if i >= 0 && !e.IsMarked {
+			original := &kept[recent[i]]
+			original.Others = append(original.Others, e.Node)
+			slices.Sort(original.Others)
+		} else {
+			recent = append(recent, len(kept))
+			kept = append(kept, e)
+		}
+		originals[key] = recent
+	}
+	return kept
 }

@@ -1,0 +1,111 @@
+package runlog
+
+// This file finds the changes of the variables of a Raft server.
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/place"
+	"github.com/raftlab/raftlab/grader/explain/roles"
+	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim"
+)
+
+// readRaft finds the changes of Raft's core variables, or of all that have a short value.
+func (c *traceReader) readRaft(showsAll bool) {
+	t := c.trace
+	core := roles.GuessCore(t)
+	shown := []exectrace.Variable{core.Term, core.Role, core.Vote, core.Log, core.Commit, core.Base}
+	for server := range t.Servers {
+		boots := c.bootsOf(server)
+		for _, v := range t.Variables {
+			isInEntries := v != core.Log && v.IsList() && v.List() == core.Log.List()
+			if slices.Contains(shown, v) || (showsAll && !isInEntries) {
+				c.readVariable(server, v, core, boots)
+			}
+		}
+	}
+}
+
+// bootsOf returns the positions at which a server starts.
+func (c *traceReader) bootsOf(server int) (boots []int) {
+	c.trace.First(0, func(r *sim.Record, at int) bool {
+		if r.Kind == sim.RecBoot && r.Node == server {
+			boots = append(boots, at)
+		}
+		return false
+	})
+	return boots
+}
+
+func (c *traceReader) readVariable(server int, v exectrace.Variable, core roles.Core, boots []int) {
+	var before exectrace.Version
+	starts := 0 // the number of boots so far
+	for _, after := range c.trace.Versions(server, v, math.MaxInt) {
+		what := change{name: string(v.List())}
+		for ; starts < len(boots) && boots[starts] < after.At; starts++ {
+			what.isInitial, before = true, exectrace.Version{At: -1}
+		}
+
+		switch v {
+		case core.Term:
+			what.meaning, what.isIncrement = isTerm, after.Element(0) == before.Element(0)+1
+		case core.Role:
+			what.meaning = isRole
+		}
+		if v == core.Log {
+			what.text = describeLog(what.name, before, after)
+		} else if value := c.trace.Format(v, after); value != "" {
+			what.value = c.constants.NameOf(v.Field(), value)
+			what.text = i18n.Verbatim(what.name + "=" + what.value)
+		}
+
+		// Every server begins with the same values, but those after a restart show what it has restored.
+		isFirstStart := what.isInitial && starts == 1
+		if !what.text.IsZero() && !isFirstStart {
+			c.add(after.At, after.Printed, what, place.ChangesVariable(c.trace, after.At, v))
+		}
+		before = after
+	}
+}
+
+// describeLog describes a change of the list that holds the term of each log entry, as in "len(log)=5 (-3, +2 of term
+// 4)". It names no index, because programs differ in how they map Raft's indexes to positions in the list.
+func describeLog(name string, before, after exectrace.Version) i18n.Text {
+	if !after.IsKnown() {
+		return i18n.Text{}
+	}
+	length := i18n.Verbatim(fmt.Sprintf("len(%s)=%d", name, len(after.Value)))
+	if !before.IsKnown() {
+		return length
+	}
+
+	old, now := before.Value, after.Value
+	kept := 0
+	for kept < min(len(old), len(now)) && old[kept] == now[kept] {
+		kept++
+	}
+	// A snapshot removes entries from the front, and many programs put a placeholder in their place.
+	if len(now) > 0 && len(now) < len(old) && slices.Equal(now[1:], old[len(old)-len(now)+1:]) {
+		kept = len(now)
+	}
+
+	var parts []i18n.Text
+	if kept < len(old) {
+		parts = append(parts, i18n.Verbatim("-"+strconv.Itoa(len(old)-kept)))
+	}
+	if added := now[kept:]; len(added) > 0 {
+		low, high := slices.Min(added), slices.Max(added)
+		if low == high {
+			parts = append(parts, i18n.Sprintf("+%d of term %d", "+%d 条，任期 %d", len(added), low))
+		} else {
+			parts = append(parts, i18n.Sprintf("+%d of terms %d-%d", "+%d 条，任期 %d-%d", len(added), low, high))
+		}
+	}
+	return length.Add(i18n.Sprintf(" (%v)", "（%v）", i18n.Join(parts, wording.Comma)))
+}
