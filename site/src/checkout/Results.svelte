@@ -181,7 +181,7 @@
       {@const shown = { name, index, outcome: outcomes[index]! }}
       <div class="prints">
         {#if program}
-          <RunLog {lang} source={logOfRun(program, shown, { lang, withCause })} />
+          <RunLog {lang} source={logOfRun(program, shown, { lang, shownFailure: withCause })} />
         {:else}
           <p>{m.analyzing}…</p>
         {/if}

@@ -11,7 +11,6 @@
   import type { Failure, Files } from '../grader/api.ts';
   import { CancelledError } from '../grader/workerClient.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
-  import type { TestRun } from '../livecluster/controller.svelte.ts';
   import type { BriefFailure } from '../player/decodedRun.ts';
   import FailureView from '../player/FailureView.svelte';
   import { bareFailure } from '../workbench/bareFailure.ts';
@@ -21,7 +20,7 @@
   import { codeMessages } from '../workbench/messages.ts';
   import type { Panes } from '../workbench/panes.svelte.ts';
   import RepairVersions from '../workbench/RepairVersions.svelte';
-  import { logOfRun } from '../workbench/runLog.ts';
+  import { type LogSource, logOfRun } from '../workbench/runLog.ts';
   import { spokenFailure, spokenSentences } from '../workbench/spokenVerdict.ts';
   import { StoredRepair } from '../workbench/storedRepair.svelte.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
@@ -153,6 +152,18 @@
     workbench.highlightFailure(line?.file === file ? { ...rest, line } : rest);
   }
 
+  const logOptions = $derived({ lang, onlyFile: { path: file, name: clinicCase.file } });
+
+  function checkedLog({ program, run }: CheckedRepair): LogSource {
+    return logOfRun(program, run, logOptions);
+  }
+
+  /** The page shows only the message of this failure, so its log has no cause and no evidence either. */
+  function ownFailureLog(verdict: Verdict, { time, message }: Failure): LogSource {
+    const run = { name: clinicCase.test, index: ownFailedRun, outcome: grading.outcomes[ownFailedRun]! };
+    return logOfRun(verdict, run, { ...logOptions, shownFailure: Promise.resolve({ time, message }) });
+  }
+
   function scrollIntoView(card: Element): void {
     card.scrollIntoView({ block: 'nearest' });
   }
@@ -230,7 +241,7 @@
           oncause={() => highlight(failure)}
         />
         {#if checked && check.verdict.outcome}
-          {@render logButton(checked.program, checked.run)}
+          {@render logButton(checkedLog(checked))}
         {/if}
       </div>
     {:else if check.verdict}
@@ -239,7 +250,7 @@
         <h2>{check.verdict.headline[lang]}</h2>
         {@render fixExplanation()}
         {#if checked}
-          {@render logButton(checked.program, checked.run)}
+          {@render logButton(checkedLog(checked))}
         {/if}
       </div>
     {:else if grading.verdict && ownFailure && verdictIsCurrent && !grading.phase}
@@ -248,21 +259,14 @@
         <h2>{m.stillFails}</h2>
         <FailureView {lang} failure={bareFailure(ownFailure)} />
         {@render fixExplanation()}
-        {@render logButton(grading.verdict, {
-          name: clinicCase.test,
-          index: ownFailedRun,
-          outcome: grading.outcomes[ownFailedRun]!,
-        })}
+        {@render logButton(ownFailureLog(grading.verdict, ownFailure))}
       </div>
     {/if}
   </div>
 </EditorPane>
 
-{#snippet logButton(verdict: Verdict, run: TestRun)}
-  {@const onlyFile = { path: file, name: clinicCase.file }}
-  <div class="actions">
-    <LogButton {lang} source={logOfRun(verdict, run, { lang, onlyFile })} />
-  </div>
+{#snippet logButton(source: LogSource)}
+  <div class="actions"><LogButton {lang} {source} /></div>
 {/snippet}
 
 {#snippet fixExplanation()}

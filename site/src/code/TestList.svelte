@@ -103,7 +103,7 @@
 
     const index = shownRunOf(shownRow);
     const run = { name: shownRow.name, index, outcome: verdict.outcomes[index]! };
-    return logOfRun(verdict, run, { lang, withCause: failure && verdict.withCause(index) });
+    return logOfRun(verdict, run, { lang, shownFailure: failure && verdict.withCause(index) });
   });
 </script>
 

@@ -12,7 +12,6 @@ export interface LogLine {
 }
 
 /** The grader escapes all other control sequences in the student's output. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: a color starts with the escape character
 const COLOR = /\x1b\[[\d;]*m/g;
 
 export const withoutColors = (log: string): string => log.replace(COLOR, '');

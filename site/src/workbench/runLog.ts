@@ -19,7 +19,7 @@ export interface LogSource {
 interface LogOptions {
   lang: Lang;
   /** Resolves to the run's failure as the page explains it. The log marks the rows of that explanation. */
-  withCause?: Promise<Failure | undefined> | undefined;
+  shownFailure?: Promise<Pick<Failure, 'time' | 'message'> | undefined> | undefined;
   /** The only file that the learner can see: its path in the program, and its name on the page. */
   onlyFile?: { path: string; name: string };
 }
@@ -28,7 +28,7 @@ interface LogOptions {
 export function logOfRun(
   verdict: Verdict,
   { name, index, outcome }: TestRun,
-  { withCause, ...options }: LogOptions,
+  { shownFailure, ...options }: LogOptions,
 ): LogSource {
   return {
     name: `${name.replace('/', '-')}-${outcome.run.seed}`,
@@ -39,7 +39,7 @@ export function logOfRun(
       const stop = (): void => worker.client.terminate();
       signal.addEventListener('abort', stop);
       try {
-        const [explained] = await Promise.all([withCause, worker.open(verdict.options, verdict.wasm)]);
+        const [explained] = await Promise.all([shownFailure, worker.open(verdict.options, verdict.wasm)]);
         signal.throwIfAborted();
         const shown = { run: outcome.run, failure: explained ?? outcome.failure };
         const request = { ...options, index, outcome: shown, verbose };
