@@ -5,6 +5,7 @@ package runlog
 import (
 	"cmp"
 	"context"
+	"go/ast"
 	"maps"
 	"math"
 	"slices"
@@ -138,8 +139,32 @@ func (c *traceReader) add(at int, printed uint64, what change, by *place.Place) 
 	// The trace lists the changes of one basic block in the order of the fields, so order them by their statements.
 	if by != nil {
 		at, e.File, e.Lines = by.At(), by.Stored().File, []int{by.Stored().Line}
+		if call := c.callOfSetter(at); call != nil {
+			e.File, e.Lines[0] = c.trace.Position(call.Pos())
+		}
 	}
 	c.found[at] = append(c.found[at], e)
+}
+
+// maxSetterStatements is enough for an assignment between Lock and Unlock.
+const maxSetterStatements = 3
+
+// callOfSetter returns the call of the function that runs at a position, if that is a setter such as rf.setTerm(t). The
+// setter's own line would be the same for every change. The result is nil for other functions.
+func (c *traceReader) callOfSetter(at int) *ast.CallExpr {
+	t := c.trace
+	setter := t.Statement(at).Function
+	isSimple := t.Statement(at).Parent == nil && len(setter.Body.List) <= maxSetterStatements
+	if !isSimple {
+		return nil
+	}
+
+	// The trace may lack an inlined call. So look only at the statement just before the setter, and never further back.
+	caller := t.Statement(t.LastInGoroutine(at, at, func(s *exectrace.Statement) bool { return s.Function != setter }))
+	if caller == nil {
+		return nil
+	}
+	return caller.Call(setter.Name.Name)
 }
 
 func joinTexts(changes []change) i18n.Text {
