@@ -77,9 +77,9 @@ func isPattern(word string) bool {
 // and the remaining arguments. If args names no single test, takeTests returns "" and all of args.
 func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 	var tests, parts []string
-	for _, arg := range args {
+	for i, arg := range args {
 		switch t := testNamed(lab, arg); {
-		case isDir(arg):
+		case isDir(arg) && (partNamed(lab, arg) == nil || folderOfPart(args, i) == ""):
 			rest = append(rest, arg)
 		case t != nil:
 			part, _, _ := strings.Cut(arg, "/")
@@ -118,13 +118,29 @@ func withoutWordTest(lab *grader.Lab, args []string) []string {
 	return args
 }
 
+// folderOfPart decides about args[i], which names a folder, and may also name a part. It returns the folder to grade if
+// the word is taken for the part, or "" if the word is ambiguous.
+//
+// The lab lock has a part and a package named lock, and a learner may add a package such as snapshots. Such a package
+// must not break the commands that grade prints, which are "grade PART" in the lab's folder, and "grade PART DIR".
+func folderOfPart(args []string, i int) string {
+	later := args[i+1:]
+	if j := slices.IndexFunc(later, isDir); j >= 0 {
+		return later[j]
+	}
+	if isModuleRoot(".") && !isModuleRoot(args[i]) {
+		return "."
+	}
+	return ""
+}
+
 // splitArgs separates the arguments into names of parts and at most one folder.
 func (c *Commands) splitArgs(g *grading, args []string) (parts []string, dir string, err error) {
-	for _, arg := range args {
+	for i, arg := range args {
 		part := partNamed(g.lab, arg)
 		info, statErr := os.Stat(arg)
 		switch {
-		case part != nil && statErr == nil && info.IsDir():
+		case part != nil && isDir(arg) && folderOfPart(args, i) == "":
 			return nil, "", i18n.Errorf("%s is a part of the lab and a folder: write %s for the folder, or --run %s for the part",
 				"%s 既是实验的部分，又是文件夹：指文件夹请写 %s，指部分请写 --run %s",
 				arg, shell.Quote("."+string(filepath.Separator)+arg), shell.Quote("^"+part.Name+"/"))

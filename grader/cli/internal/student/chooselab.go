@@ -6,6 +6,7 @@ package student
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -45,8 +46,8 @@ type labChoice struct {
 // If the choice is ambiguous, the error lists the checkout's labs.
 func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, error) {
 	var dirs, words []string
-	for _, arg := range args {
-		if isDir(arg) {
+	for i, arg := range args {
+		if isDir(arg) && !c.namesPart(args, i, edition) {
 			dirs = append(dirs, arg)
 		} else {
 			words = append(words, arg)
@@ -96,6 +97,10 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s",
 			chosen.Name, shell.Quote(c.archive.userPath(dir)))
 	}
+	if len(dirs) == 1 && folderOfPart(dirs, 0) != "" {
+		// The word was no part of the current folder's lab, so it must not turn into a part of the chosen one.
+		dirs[0] = folderArg(chosen.Open(), dirs[0])
+	}
 	choice.ignoredLab = co.findBundledLab()
 	if choice.ignoredLab != "" {
 		choice.name = chosen.Name // without --lab, a suggested command might run the bundled lab
@@ -103,6 +108,27 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	choice.lab = chosen.Open()
 	choice.args = slices.Concat(words, dirs)
 	return choice, nil
+}
+
+// namesPart reports whether args[i], although it is the name of a folder, stands for a part. The part must belong to
+// the lab that the command would test without that word.
+func (c *Commands) namesPart(args []string, i int, edition string) bool {
+	dir := folderOfPart(args, i)
+	if dir == "" || filepath.Base(args[i]) != args[i] {
+		return false
+	}
+
+	// chooseLab meets the same errors, and reports them.
+	co, err := openCheckout(dir, edition, c.archive)
+	if err != nil {
+		return false
+	}
+	if name := cmp.Or(c.Lab, co.findBundledLab()); name != "" {
+		lab, err := c.OpenLab(name)
+		return err == nil && partNamed(lab, args[i]) != nil
+	}
+	l := co.defaultLab()
+	return l != nil && partNamed(l.Open(), args[i]) != nil
 }
 
 // announce prints the notes that precede the work on a folder, such as the reason for a surprising choice of lab.
