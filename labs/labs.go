@@ -18,6 +18,13 @@ var files embed.FS
 // Raft returns the files of the Raft lab.
 func Raft() fs.FS { return subfolder(files, "raft") }
 
+// Path lists the labs for a learner without a course, in the order in which they are added to one folder. The manual
+// and the website repeat this order, and their tests compare it with this line.
+var Path = []string{"raft", "kv", "lock", "shardkv"}
+
+// OfMIT lists the other built-in labs, which exist for MIT's course.
+var OfMIT = slices.DeleteFunc(slices.Clone(Names), func(name string) bool { return slices.Contains(Path, name) })
+
 // Names lists the names of the built-in labs. Labs with a skeleton (starting code for students) come first, each after
 // the lab that it builds on. The remaining labs only grade checkouts of MIT's repository.
 var Names = sortedNames()
@@ -39,7 +46,7 @@ func sortedNames() []string {
 				break
 			}
 			sortKeys[name] = append([]string{lab}, sortKeys[name]...)
-			lab = baseLabName(txtar.Parse(a))
+			lab = header(txtar.Parse(a), "On top of")
 		}
 	}
 
@@ -47,11 +54,11 @@ func sortedNames() []string {
 	return names
 }
 
-// baseLabName returns the lab in a skeleton's line "On top of: LAB", or "" if there is no such line.
-func baseLabName(skeleton *txtar.Archive) string {
+// header returns the value in a line "KEY: VALUE" at the top of a skeleton, or "" if there is no such line.
+func header(skeleton *txtar.Archive, key string) string {
 	for line := range strings.Lines(string(skeleton.Comment)) {
-		if name, ok := strings.CutPrefix(strings.TrimSpace(line), "On top of: "); ok {
-			return name
+		if value, ok := strings.CutPrefix(strings.TrimSpace(line), key+": "); ok {
+			return value
 		}
 	}
 	return ""
@@ -77,6 +84,7 @@ func subfolder(embedded embed.FS, name string) fs.FS {
 
 // Skeleton returns the folder that students start with, from the lab's skeleton.txtar. If the archive's comment has a
 // line "On top of: LAB", the folder also contains the files of LAB's skeleton, except those that the archive replaces.
+// A line "Without: FOLDER" leaves out one of LAB's folders.
 func Skeleton(lab fs.FS) (fs.FS, error) {
 	files, err := skeleton(lab)
 	if err != nil {
@@ -100,6 +108,15 @@ func FirstFile(lab fs.FS) string {
 	return ""
 }
 
+// IncludedLab returns the smaller lab with which students begin the named lab, and that lab's first file. For example,
+// the skeleton of kvlock has the line "Start with: kvsrv/server.go". For most labs, both results are "".
+func IncludedLab(name string) (lab, firstFile string) {
+	data, _ := fs.ReadFile(files, name+"/skeleton.txtar") // a lab without a skeleton includes none
+	firstFile = header(txtar.Parse(data), "Start with")
+	lab, _, _ = strings.Cut(firstFile, "/")
+	return lab, firstFile
+}
+
 // skeleton returns the files of a lab's skeleton.txtar, merged with those of the labs that it builds on.
 func skeleton(lab fs.FS) ([]txtar.File, error) {
 	data, err := fs.ReadFile(lab, "skeleton.txtar")
@@ -107,7 +124,7 @@ func skeleton(lab fs.FS) ([]txtar.File, error) {
 		return nil, err
 	}
 	a := txtar.Parse(data)
-	below := baseLabName(a)
+	below := header(a, "On top of")
 	if below == "" {
 		return a.Files, nil
 	}
@@ -120,6 +137,8 @@ func skeleton(lab fs.FS) ([]txtar.File, error) {
 	if err != nil {
 		return nil, err
 	}
+	unwanted := header(a, "Without")
+	files = slices.DeleteFunc(files, func(f txtar.File) bool { return path.Dir(f.Name) == unwanted })
 
 	for _, f := range a.Files {
 		i := slices.IndexFunc(files, func(g txtar.File) bool { return g.Name == f.Name })

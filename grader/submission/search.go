@@ -223,13 +223,13 @@ func (f *folder) narrowSearch(folder string, packages []string) error {
 // noPackageError returns an error that explains why the named package was not found.
 func noPackageError(f *folder, name string, lab Lab) error {
 	advice := i18n.New(
-		"Run grade in your lab's folder, or pass the folder: grade DIR. To start a new lab, run: grade init DIR",
-		"请在实验文件夹里运行 grade，或指定文件夹：grade DIR。要新建实验，请运行：grade init DIR")
+		"Run grade in your lab's folder, or pass the folder: grade DIR. To start a new lab, run:\ngrade init DIR",
+		"请在实验文件夹里运行 grade，或指定文件夹：grade DIR。要新建实验，请运行：\ngrade init DIR")
 	if name == raftPackage && len(lab.servicePackages()) > 0 {
 		advice = i18n.New(
 			"Copy your Raft into the folder raft next to the service. If your instructor allows it, use the "+
-				"reference Raft instead: grade --raft reference",
-			"请把你的 Raft 复制到服务旁边的文件夹 raft。如果教师允许，也可以使用参考 Raft：grade --raft reference")
+				"reference Raft instead, with the flag --raft reference",
+			"请把你的 Raft 复制到服务旁边的文件夹 raft。如果教师允许，也可以加上 --raft reference，使用参考 Raft")
 	}
 
 	files, tests := 0, 0

@@ -55,5 +55,6 @@ func errUnknownLab(name string) error {
 			return i18n.Errorf("%v. Did you mean %q?", "%v。是不是想写 %q？", missing, candidate)
 		}
 	}
-	return i18n.Errorf("%v. The built-in labs are %s", "%v。内置的实验有 %s", missing, strings.Join(labs.Names, ", "))
+	return i18n.Errorf("%v. The built-in labs are %s, and for MIT's course also %s",
+		"%v。内置的实验有 %s，用于 MIT 课程的还有 %s", missing, strings.Join(labs.Path, ", "), strings.Join(labs.OfMIT, ", "))
 }

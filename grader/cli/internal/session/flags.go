@@ -16,8 +16,8 @@ import (
 func (c *Session) CommonFlags() *pflag.FlagSet {
 	f := pflag.NewFlagSet("grade", pflag.ContinueOnError)
 	f.SortFlags = false
-	f.StringVar(&c.Lab, "lab", "", c.Tr("use `LAB`: %s or a lab's folder (default: detected)",
-		"使用 `LAB`：%s，或实验所在的文件夹（默认自动识别）", strings.Join(labs.Names, ", ")))
+	f.StringVar(&c.Lab, "lab", "", c.Tr("use `LAB`: %s, a lab of MIT's course, or a lab's folder (default: detected)",
+		"使用 `LAB`：%s、MIT 课程的实验，或实验所在的文件夹（默认自动识别）", strings.Join(labs.Path, ", ")))
 	f.BoolVar(&c.JSON, "json", false, c.Tr("print only JSON", "只输出 JSON"))
 	f.StringVar(&c.Lang, "lang", c.Lang, c.Tr("print in language `LANG`: en or zh (default: the system's)",
 		"使用语言 `LANG`：en 或 zh（默认与系统相同）"))
@@ -89,7 +89,12 @@ func FixedWords(words ...string) cobra.CompletionFunc {
 // CompleteLabs is a shell completion that suggests the built-in labs and the folders of labs. If none of them fits, the
 // shell suggests any folder.
 func CompleteLabs(_ *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
-	names := slices.DeleteFunc(slices.Clone(labs.Names), func(name string) bool { return !strings.HasPrefix(name, word) })
+	isOther := func(name string) bool { return !strings.HasPrefix(name, word) }
+	names := slices.DeleteFunc(slices.Clone(labs.Path), isOther)
+	if len(names) == 0 {
+		// The labs for MIT's course come only now, so that a learner who types "k" gets kv, and not four similar names.
+		names = slices.DeleteFunc(slices.Clone(labs.OfMIT), isOther)
+	}
 	if len(names) == 0 {
 		return nil, cobra.ShellCompDirectiveFilterDirs
 	}

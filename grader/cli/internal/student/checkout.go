@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/internal/courselabs"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/labs"
 )
 
 // maxPackageDepth is the greatest depth of a package below the module root in MIT's repository. The deepest package is
@@ -48,7 +49,25 @@ func openCheckout(dir, editionFlag string, archive *unpackedArchive) (*checkout,
 			co.Enclosing = co.ServiceIn(parent)
 		}
 	}
+	co.correctSharedPackage()
 	return co, nil
+}
+
+// correctSharedPackage corrects co.Enclosing in a package that two labs use. For example, rsm belongs to kvraft in MIT's
+// repository, but to shardkv in a learner's folder, which has no kvraft.
+func (co *checkout) correctSharedPackage() {
+	if co.Enclosing == nil || len(co.parents) == 0 {
+		return
+	}
+	root := co.parents[len(co.parents)-1]
+	if hasFolderFor(root, co.Enclosing.Code.Packages[0]) || !isLearnerFolder(root) {
+		return
+	}
+	for _, l := range co.Labs[1:] {
+		if slices.Contains(labs.Path, l.Name) && l.Code.Begun(nil, root) {
+			co.Enclosing = l
+		}
+	}
 }
 
 // findParents returns the folders from the parent of co.dir up to the module root. They are searched for labs too.

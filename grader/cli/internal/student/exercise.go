@@ -67,7 +67,8 @@ func (c *Commands) initExercise(dir string, n int) error {
 		return i18n.Errorf("only the Raft lab has steps: leave out --lab", "只有 Raft 实验有步骤，请去掉 --lab")
 	}
 
-	if err := cmp.Or(checkExerciseNumber("--step", n), c.checkEmpty(dir)); err != nil {
+	command := "grade init --step " + strconv.Itoa(n)
+	if err := cmp.Or(checkExerciseNumber("--step", n), c.checkEmpty(dir, command)); err != nil {
 		return err
 	}
 	edits := append(steps.Folder(n-1, c.Lang).AddTo(dir), setExercise(dir, n))

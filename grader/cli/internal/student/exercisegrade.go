@@ -205,12 +205,16 @@ func (g *grading) firstFailedPart(
 
 // continueCommand returns the command with which the learner continues the exercises.
 func (c *Commands) continueCommand(g *grading) string {
-	command := "grade watch" + c.LangFlag()
+	command := "grade watch"
+	if g.labName != "" {
+		command += " --lab " + shell.Quote(g.labName) // the folder may have a later lab by now
+	}
+	command += c.LangFlag()
 	switch {
 	case g.archive != nil:
 		return command + c.Tr(" (in the unpacked folder)", "（在解压后的文件夹里）")
 	case g.dir == "":
 		return command
 	}
-	return command + " " + shell.Quote(g.dir)
+	return command + " " + shell.Quote(folderArg(g.lab, g.dir))
 }

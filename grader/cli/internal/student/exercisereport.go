@@ -108,7 +108,7 @@ func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
 		_, err := os.Stat(filepath.Join(g.source.Dir, name))
 		return err == nil
 	}
-	folder := shell.Quote(cmp.Or(g.dir, "."))
+	folder := shell.Quote(folderArg(g.lab, cmp.Or(g.dir, ".")))
 	if g.archive != nil {
 		folder = r.c.Tr("UNPACKED_FOLDER", "解压后的文件夹")
 	}
@@ -125,13 +125,13 @@ func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
 		r.writeOffer(w, words.Run, "grade init "+folder+lang, run)
 	}
 
-	next := labPath[pathIndex(g.lab.Name)+1].name // also the name of that lab's package
+	next := labAfter(g.lab.Name) // also the name of that lab's package
 	if has(next) {
 		r.writeOffer(w, words.KeyValue, "grade watch --lab "+next+" "+folder+lang)
 	} else {
 		r.writeOffer(w, words.KeyValue, "grade init --lab "+next+" "+folder+lang)
 	}
-	r.writeOffer(w, words.Again, "grade init mylab"+lang)
+	r.writeOffer(w, words.Again, "grade init "+shell.Quote(newFolder(".", "mylab"))+lang)
 }
 
 // writeOffer writes one of the finale's offers, followed by indented lines such as commands.

@@ -1,14 +1,12 @@
 package student
 
-// This file implements "grade init" for a folder that has a learner's Raft already. It adds the program for "go run ."
-// if the folder lacks it, and a lab that needs nothing but that Raft, such as kv.
+// This file implements "grade init" for a folder that has a learner's Raft already. It adds a lab of labs.Path, and the
+// program for "go run ." if the folder lacks it.
 
 import (
-	"cmp"
 	"io/fs"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -46,7 +44,7 @@ func withCluster(skeleton fs.FS) (fs.FS, error) {
 // its top and one level below.
 func readLabFolder(folder fs.FS) (map[string]string, error) {
 	files := make(map[string]string)
-	for _, pattern := range []string{"go.mod", "*.go", "*.md", "*/*.go", "handout/*.md"} {
+	for _, pattern := range []string{"go.mod", "*.go", "*.md", "*/*.go", handoutDir + "/*.md"} {
 		names, _ := fs.Glob(folder, pattern) // the patterns are valid
 		for _, name := range names {
 			if strings.HasPrefix(name, ".") || strings.Contains(name, "/.") {
@@ -62,50 +60,57 @@ func readLabFolder(folder fs.FS) (map[string]string, error) {
 	return files, nil
 }
 
-// extend adds to a learner's folder what it lacks. If it is another kind of folder, or lacks nothing, extend returns the
-// error notEmpty.
-func (c *Commands) extend(dir string, notEmpty error) error {
-	lab, _ := labWithSkeleton(cmp.Or(c.Lab, labs.Names[0]))
-	needsOnlyRaft := slices.Equal(lab.reuses, []string{"raft/"})
-	if dir == "" || (lab.name != labs.Names[0] && !needsOnlyRaft) {
-		return notEmpty
-	}
+// isLearnerFolder reports whether dir started from one of our skeletons, so that labs can be added to it.
+func isLearnerFolder(dir string) bool {
 	folder, err := readLabFolder(os.DirFS(dir))
-	if err != nil || !realcluster.IsLabFolder(folder) {
+	return err == nil && realcluster.IsLabFolder(folder)
+}
+
+// extend adds to a learner's folder what it lacks. For another kind of folder, it returns the error notEmpty.
+func (c *Commands) extend(dir string, notEmpty error) error {
+	isOnPath := slices.Contains(labs.Path, c.Lab)
+	switch parent := filepath.Join(dir, ".."); {
+	case dir == "" || (c.Lab != "" && !isOnPath):
+		return notEmpty
+	case isLearnerFolder(dir):
+	case isOnPath && isLearnerFolder(parent):
+		return i18n.Errorf("%s is inside your lab's folder. To add the lab there: %s",
+			"%s 在你的实验文件夹里面。要把实验添加到那个文件夹：%s", dir, c.addLabCommand(c.Lab, parent))
+	default:
 		return notEmpty
 	}
 
-	existing := maps.Clone(folder)
-	added := make(map[string]string)
-	if needsOnlyRaft {
-		added, err = missingLabFiles(lab.name, folder)
-		if err != nil {
-			return errNoSkeleton(err)
-		}
-		maps.Copy(folder, added)
-	}
-	addsLab := len(added) > 0
-
-	// The lab doesn't need the program, so a conflict with the program doesn't keep a learner from the lab.
-	program, conflict := realcluster.Additions(folder)
-	maps.Copy(added, program)
-	switch {
-	case conflict != nil && !addsLab:
-		return conflict
-	case len(added) == 0:
-		return notEmpty
-	}
-	if err := checkSpellings(os.DirFS(dir), existing, added); err != nil {
-		return err
-	}
-
-	var edits []safewrite.Edit
-	for _, name := range slices.Sorted(maps.Keys(added)) {
-		file := filepath.Join(dir, filepath.FromSlash(name))
-		edits = append(edits, safewrite.Update(file, []byte(existing[name]), []byte(added[name])))
-	}
-	if err := c.disk.Apply(edits...); err != nil {
+	existing, err := readLabFolder(os.DirFS(dir))
+	if err != nil {
 		return errNoSkeleton(err)
+	}
+	addition := &labAddition{}
+	if isOnPath {
+		addition, err = c.planLab(dir, existing)
+		if err != nil {
+			return err
+		}
+	}
+
+	// A lab doesn't need the program, so a conflict with the program doesn't keep a learner from the lab.
+	folder := maps.Clone(existing)
+	maps.Copy(folder, addition.files)
+	program, conflict := realcluster.Additions(folder)
+	written := make(map[string]string)
+	maps.Copy(written, addition.files)
+	maps.Copy(written, program)
+	switch {
+	case len(written) > 0:
+	case conflict != nil:
+		return conflict
+	case isOnPath:
+		return i18n.Errorf("%s has the lab %s already. To test it: %s", "%s 里已经有实验 %s。测试方法：%s",
+			dir, c.Lab, "grade --lab "+c.Lab+folderSuffix(addition.lab, dir)+c.LangFlag())
+	default:
+		return notEmpty
+	}
+	if err := c.writeAdditions(dir, existing, written, addition.moved); err != nil {
+		return err
 	}
 
 	if conflict != nil {
@@ -114,12 +119,37 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 	if c.JSON {
 		return session.WriteJSON(c.Stdout, initJSON{Dir: dir})
 	}
-
-	if addsLab {
-		return c.printAddedLab(dir)
+	if len(addition.files) > 0 {
+		c.printAddedLab(addition, dir)
+		return nil
 	}
 	c.Print("Added a program that runs your code as a real cluster. README.md explains it. To start it:\n\n%s    go run .\n",
 		"已添加一个程序，它把你的代码作为真正的集群运行，说明见 README.zh.md。启动方法：\n\n%s    go run .\n", cdLine(dir))
+	return nil
+}
+
+// writeAdditions makes all changes to dir, or none. existing and written have the contents of files, and moved has the
+// new paths of existing files.
+func (c *Commands) writeAdditions(dir string, existing, written, moved map[string]string) error {
+	if err := checkSpellings(os.DirFS(dir), existing, written); err != nil {
+		return err
+	}
+	onDisk := func(name string) string { return filepath.Join(dir, filepath.FromSlash(name)) }
+
+	// The copies come first, so that a crash in between loses no code.
+	var edits []safewrite.Edit
+	for _, name := range slices.Sorted(maps.Keys(moved)) {
+		edits = append(edits, safewrite.Add(onDisk(moved[name]), []byte(existing[name])))
+		if _, isReplaced := written[name]; !isReplaced {
+			edits = append(edits, safewrite.Delete(onDisk(name)))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(written)) {
+		edits = append(edits, safewrite.Update(onDisk(name), []byte(existing[name]), []byte(written[name])))
+	}
+	if err := c.disk.Apply(edits...); err != nil {
+		return errNoSkeleton(err)
+	}
 	return nil
 }
 
@@ -136,52 +166,5 @@ func checkSpellings(dir fs.FS, existing, added map[string]string) error {
 				"添加 %s 会覆盖你的一个文件，两者的路径只有大小写不同。请重命名那个文件或它所在的文件夹，然后重试", name)
 		}
 	}
-	return nil
-}
-
-// missingLabFiles returns a lab's packages and handouts, except those that the folder has.
-func missingLabFiles(name string, folder map[string]string) (map[string]string, error) {
-	lab, _ := labs.Named(name)
-	skeleton, err := labs.Skeleton(lab)
-	if err != nil {
-		return nil, err
-	}
-	skeleton, err = withHandouts(name, skeleton)
-	if err != nil {
-		return nil, err
-	}
-	files, err := readLabFolder(skeleton)
-	if err != nil {
-		return nil, err
-	}
-
-	// Learners rename and split their files, so a package is added as a whole or not at all.
-	dirs := make(map[string]bool)
-	for file := range folder {
-		dirs[path.Dir(file)] = true
-	}
-	hasLab := dirs[path.Dir(labs.FirstFile(lab))]
-	maps.DeleteFunc(files, func(file, _ string) bool {
-		if path.Dir(file) == "handout" {
-			_, exists := folder[file]
-			return exists || hasLab
-		}
-		return dirs[path.Dir(file)]
-	})
-	return files, nil
-}
-
-// printAddedLab tells the learner how to begin the lab that was added to dir.
-func (c *Commands) printAddedLab(dir string) error {
-	lab, err := c.OpenLab(c.Lab)
-	if err != nil {
-		return err
-	}
-	c.Print("Added the lab %s, which runs on your Raft. Its handout is %s.\n",
-		"已添加实验 %s，它运行在你的 Raft 上。实验说明见 %s。\n", c.Lab, filepath.Join(dir, handoutFile(c.Lab, c.Lang)))
-	c.Print("Your code goes into %s. To test it:\n\n%s    %s\n", "请在 %s 里编写代码。测试方法：\n\n%s    %s\n",
-		firstFile(lab, dir), cdLine(dir), c.firstPartCommand(lab)+c.LangFlag())
-	c.Print("\nTo test only your Raft, or to go on with its steps, you now need --lab %s.\n",
-		"\n从现在起，要单独测试你的 Raft 或继续它的步骤，需要加上 --lab %s。\n", labs.Names[0])
 	return nil
 }

@@ -15,6 +15,9 @@ import (
 // repositoryURL is the address of the repository's files.
 const repositoryURL = "https://github.com/raftlab/raftlab/blob/main/"
 
+// handoutDir is the folder with the handouts in a learner's folder.
+const handoutDir = "handout"
+
 var (
 	// relativeLink matches a Markdown link to another file of the repository, up to its anchor.
 	relativeLink = regexp.MustCompile(`\]\(\.\./[^)#]+`)
@@ -25,9 +28,9 @@ var (
 // handoutFile returns the path of a lab's handout in a learner's folder, such as handout/kv.zh.md.
 func handoutFile(lab, lang string) string {
 	if lang == "zh" {
-		return "handout/" + lab + ".zh.md"
+		return handoutDir + "/" + lab + ".zh.md"
 	}
-	return "handout/" + lab + ".md"
+	return handoutDir + "/" + lab + ".md"
 }
 
 // withHandouts returns the skeleton with the lab's handout in both languages. The READMEs link to these copies.

@@ -158,7 +158,7 @@ func (c *Commands) gradeReference(ctx context.Context, f *labCheckFlags, args []
 // labInit writes dir/lab.star for a new lab that inherits all tests of a built-in lab. The parameter `from` names the
 // built-in lab.
 func (c *Commands) labInit(dir, from string) error {
-	if err := c.checkEmpty(dir); err != nil {
+	if err := c.checkEmpty(dir, "grade lab init --from "+from); err != nil {
 		return err
 	}
 	base, err := c.OpenLab(from)

@@ -1,77 +1,58 @@
 package student
 
-// This file leads a learner without a course from one built-in lab to the next.
+// This file leads a learner without a course from one lab of labs.Path to the next.
 
 import (
-	"io/fs"
 	"path/filepath"
 	"slices"
-	"strings"
-
-	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
 
-// A pathLab is a built-in lab with a handout and a skeleton. Its fields come from lines such as "Folder: mykv" at the
-// top of its skeleton.txtar.
-type pathLab struct {
-	name   string
-	folder string   // "Folder": the folder that the handouts' commands use
-	reuses []string // "Reuses": the folders that the learner copies from earlier labs
-
-	// A lab can include a smaller lab that has no handout, as kvlock includes kvsrv. Otherwise, these fields are "".
-	firstFile string // "Start with": the smaller lab's first file
-	firstLab  string // the smaller lab, which is named like that file's folder
-}
-
-// labPath lists the labs in the order in which a learner does them.
-var labPath = readLabPath()
-
-func readLabPath() []pathLab {
-	var all []pathLab
-	for _, name := range labs.Names {
-		files, _ := labs.Named(name)
-		data, err := fs.ReadFile(files, "skeleton.txtar")
-		if err != nil {
-			continue // this lab only grades a course's checkout
-		}
-
-		header := make(map[string]string)
-		for line := range strings.Lines(string(txtar.Parse(data).Comment)) {
-			key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
-			header[key] = value
-		}
-		l := pathLab{
-			name: name, folder: header["Folder"], reuses: strings.Fields(header["Reuses"]), firstFile: header["Start with"],
-		}
-		l.firstLab, _, _ = strings.Cut(l.firstFile, "/")
-		all = append(all, l)
-	}
-	return all
-}
-
-// pathIndex returns the position of a lab in labPath, or -1.
-func pathIndex(name string) int {
-	return slices.IndexFunc(labPath, func(l pathLab) bool { return l.name == name })
-}
-
-// labWithSkeleton returns the lab whose skeleton has the starter code for the named lab. The second result is false if
-// there is none.
-func labWithSkeleton(name string) (pathLab, bool) {
-	for _, l := range labPath {
-		if name != "" && (name == l.name || name == l.firstLab) {
-			return l, true
+// labWithSkeleton returns the built-in lab whose skeleton has the starter code for the named lab. That is the lab
+// itself, or one that includes it. The second result is false if there is none.
+func labWithSkeleton(name string) (string, bool) {
+	for _, lab := range labs.Names {
+		files, _ := labs.Named(lab)
+		included, _ := labs.IncludedLab(lab)
+		if name != "" && (name == lab || name == included) && labs.FirstFile(files) != "" {
+			return lab, true
 		}
 	}
-	return pathLab{}, false
+	return "", false
 }
 
-// initCommand returns the command that creates the lab's folder inside parent.
-func (l pathLab) initCommand(parent string) string {
-	return "grade init --lab " + l.name + " " + shell.Quote(filepath.Join(parent, l.folder))
+// labAfter returns the lab that follows a lab of labs.Path, or "" after the last one.
+func labAfter(name string) string {
+	next := slices.Index(labs.Path, name) + 1
+	if next == len(labs.Path) {
+		return ""
+	}
+	return labs.Path[next]
+}
+
+// addLabCommand returns the command that adds a lab to the learner's folder dir.
+func (c *Commands) addLabCommand(lab, dir string) string {
+	command := "grade init --lab " + lab
+	if dir != "." {
+		command += " " + shell.Quote(dir)
+	}
+	return command + c.LangFlag()
+}
+
+// newFolderCommand returns the command that creates a lab in a new folder inside parent.
+func (c *Commands) newFolderCommand(lab, parent string) string {
+	return c.addLabCommand(lab, newFolder(parent, "my"+lab))
+}
+
+// folderSuffix returns the end of a command that tests the lab in dir, or "" for the current folder.
+func folderSuffix(lab *grader.Lab, dir string) string {
+	if dir == "." {
+		return ""
+	}
+	return " " + shell.Quote(folderArg(lab, dir))
 }
 
 // nextLabLine returns a line that names the next lab if res is a full score, and otherwise "". It is always "" for the
@@ -87,33 +68,35 @@ func (c *Commands) nextLabLine(g *grading, res *grader.Result) string {
 		return "" // the finale adds the next lab to this folder, and shows its own command
 	}
 	co := g.choice.checkout
-	current, ok := labWithSkeleton(g.lab.Name)
-	if !ok || co.Year() != nil {
+	if !slices.Contains(labs.Path, g.lab.Name) || co.Year() != nil {
 		return ""
 	}
 
+	next := labAfter(g.lab.Name)
+	if next == "" {
+		return c.Tr("\n  You have finished the last lab.\n", "\n  你已经完成了最后一个实验。\n")
+	}
+	return c.Tr("\n  Next lab: %s\n", "\n  下一个实验：%s\n", c.beginCommand(co, next))
+}
+
+// beginCommand returns the command with which a learner begins a lab, after an earlier one in the checkout.
+func (c *Commands) beginCommand(co *checkout, lab string) string {
 	root := co.dir
 	if len(co.parents) > 0 {
 		root = co.parents[len(co.parents)-1]
 	}
-	if co.archive != nil {
-		root = co.archive.file
-	}
-	next := pathIndex(current.name)
-	if g.lab.Name == current.name {
-		next++
-	}
-	if next == len(labPath) {
-		return c.Tr("\n  You have finished the last lab.\n", "\n  你已经完成了最后一个实验。\n")
-	}
 
-	// The handouts expect the labs' folders side by side. But the learner may already be in a later lab's folder, and
-	// have graded the code that they copied there.
-	command := labPath[next].initCommand(filepath.Join(root, ".."))
-	for _, l := range co.Labs {
-		if l.Name == labPath[next].name && l.Edition() != nil {
-			command = co.command(l)
-		}
+	// The edition alone doesn't tell, because another lab may have a package of the same name.
+	l := co.Labs[slices.Index(labs.Names, lab)]
+	hasLab := l.Edition() != nil && (l.Code.Begun(nil, root) || !isLearnerFolder(root))
+	switch {
+	case hasLab:
+		return "grade --lab " + lab + folderSuffix(l.Open(), co.archive.userPath(root)) + c.LangFlag()
+	case co.archive != nil:
+		return c.addLabCommand(lab, ".") + c.Tr(" (in the unpacked folder)", "（在解压后的文件夹里）")
+	case isLearnerFolder(root):
+		return c.addLabCommand(lab, root)
 	}
-	return c.Tr("\n  Next lab: %s\n", "\n  下一个实验：%s\n", command+c.LangFlag())
+	// The code is in the learner's own module, which the imports of a skeleton don't fit.
+	return c.newFolderCommand(lab, filepath.Join(root, ".."))
 }
