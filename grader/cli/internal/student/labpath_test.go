@@ -5,26 +5,29 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/labs"
 )
 
-// initAllLabs changes to a temporary folder, and creates the folder of each lab in it.
-func initAllLabs(t *testing.T) {
-	t.Chdir(t.TempDir())
-	for _, l := range labPath {
-		c := &Commands{Session: &session.Session{Lang: "en", Lab: l.name, Stdout: io.Discard}}
-		if err := c.init(l.folder); err != nil {
+// initLabs runs "grade init" on dir for each of the labs.
+func initLabs(t *testing.T, dir string, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		c := &Commands{Session: &session.Session{Lang: "en", Lab: name, Stdout: io.Discard}}
+		if err := c.init(dir); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-func TestANewFolderHasItsHandout(t *testing.T) {
-	initAllLabs(t)
+func TestAFolderHasTheHandoutsOfItsLabs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	initLabs(t, "all", labs.Path...)
 	read := func(name string) string {
 		text, err := os.ReadFile(name)
 		if err != nil {
@@ -33,24 +36,21 @@ func TestANewFolderHasItsHandout(t *testing.T) {
 		return string(text)
 	}
 	localLink := regexp.MustCompile(`\]\(([^):#]+)[)#]`)
-	copyCommand := regexp.MustCompile(`cp (\S+) (\S+)`)
 
-	for _, l := range labPath {
+	for _, lab := range append([]string{"kvlock"}, labs.Path...) {
+		initLabs(t, lab, lab)
+		folders := []string{lab}
+		if slices.Contains(labs.Path, lab) {
+			folders = append(folders, "all")
+		}
 		for lang, readme := range map[string]string{"en": "README.md", "zh": "README.zh.md"} {
-			if !strings.Contains(read(filepath.Join(l.folder, readme)), "]("+handoutFile(l.name, lang)+")") {
-				t.Errorf("%s: %s doesn't link to the handout", l.name, readme)
+			if !strings.Contains(read(filepath.Join(lab, readme)), "]("+handoutFile(lab, lang)+")") {
+				t.Errorf("%s: %s doesn't link to the handout", lab, readme)
 			}
-
-			handout := read(filepath.Join(l.folder, handoutFile(l.name, lang)))
-			for _, m := range localLink.FindAllStringSubmatch(handout, -1) {
-				read(filepath.Join(l.folder, "handout", m[1]))
-			}
-			if !strings.Contains(handout, "cd "+l.folder) {
-				t.Errorf("%s, %s: the handout doesn't use the folder %s", l.name, lang, l.folder)
-			}
-			for _, m := range copyCommand.FindAllStringSubmatch(handout, -1) {
-				if found, _ := filepath.Glob(filepath.Join(l.folder, m[1])); found == nil {
-					t.Errorf("%s, %s: %q finds no files", l.name, lang, m[0])
+			for _, dir := range folders {
+				handout := read(filepath.Join(dir, handoutFile(lab, lang)))
+				for _, m := range localLink.FindAllStringSubmatch(handout, -1) {
+					read(filepath.Join(dir, "handout", m[1]))
 				}
 			}
 		}
@@ -58,18 +58,30 @@ func TestANewFolderHasItsHandout(t *testing.T) {
 }
 
 func TestAFullScoreNamesTheNextLab(t *testing.T) {
-	initAllLabs(t)
+	t.Chdir(t.TempDir())
+	for i, name := range []string{"first", "second", "third", "all"} {
+		initLabs(t, name, labs.Path[:i+1]...)
+	}
+	initLabs(t, "mit", "kvlock")
+	initLabs(t, "both", "kvlock", "kv")
+	initLabs(t, "own", "raft")
+	mustSucceed(t, os.RemoveAll("own/raftapi"))
+
 	for _, test := range []struct{ lab, args, want string }{
-		{"", "mylab", "Next lab: grade init --lab kv mykv"},
-		{"", "mylab/raft", "Next lab: grade init --lab kv mykv"},
-		{"", "mykv", "Next lab: grade init --lab lock mylock"},
-		{"", "mylock", "Next lab: grade init --lab kvlock mykvlock"},
-		{"kvsrv", "mykvlock", "Next lab: grade --lab kvlock mykvlock"},
-		{"", "mykvlock", "Next lab: grade init --lab shardkv myshards"},
-		{"", "myshards", "You have finished the last lab."},
-		{"raft", "mykv", "Next lab: grade --lab kv mykv"},
-		{"", "election mylab", ""},
-		{"", "election/initial mylab", ""},
+		{"", "first", "Next lab: grade init --lab kv first"},
+		{"", "first/raft", "Next lab: grade init --lab kv first"},
+		{"", "second", "Next lab: grade init --lab lock second"},
+		{"", "third", "Next lab: grade init --lab shardkv third"},
+		{"", "all", "You have finished the last lab."},
+		{"", "all/rsm", "You have finished the last lab."},
+		{"raft", "second", "Next lab: grade --lab kv second"},
+		{"", "all/kv", "Next lab: grade --lab lock all"},
+		{"kv", "both", "Next lab: grade init --lab lock both"},
+		{"", "own", "Next lab: grade init --lab kv mykv"},
+		{"", "mit", ""},
+		{"kvsrv", "all", ""},
+		{"", "election first", ""},
+		{"", "election/initial first", ""},
 	} {
 		c := &Commands{Session: &session.Session{Lang: "en", Lab: test.lab, Stderr: io.Discard}}
 		g := &grading{}
@@ -86,7 +98,36 @@ func TestAFullScoreNamesTheNextLab(t *testing.T) {
 }
 
 func TestInitRefusesAnEmptyFolderName(t *testing.T) {
-	if err := new(Commands).checkEmpty(""); err == nil {
+	c := &Commands{Session: &session.Session{Lang: "en"}}
+	if err := c.checkEmpty("", "grade init"); err == nil {
 		t.Error("the name was accepted")
 	}
+}
+
+// grade prints commands such as "grade watch PART". They must select that part, even if a package has its name.
+func TestAPrintedPartIsNeverTakenForAPackage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	initLabs(t, "all", labs.Path...)
+	for _, name := range labs.Path {
+		for _, part := range sharedLab(name).Parts {
+			for _, dir := range []string{part.Name, filepath.Join("all", part.Name)} {
+				mustSucceed(t, os.MkdirAll(dir, 0o777))
+			}
+		}
+	}
+
+	check := func(folder ...string) {
+		for _, name := range labs.Path {
+			part := sharedLab(name).Parts[0].Name
+			c := &Commands{Session: &session.Session{Lang: "en", Lab: name, Stderr: io.Discard}}
+			g := &grading{}
+			err := c.readArgs(g, append([]string{part}, folder...))
+			if err != nil || !slices.Equal(g.spec.Parts, []string{part}) || g.dir != strings.Join(folder, "") {
+				t.Errorf("%s %s %v: got the parts %v in %q, and the error %v", name, part, folder, g.spec.Parts, g.dir, err)
+			}
+		}
+	}
+	check("all")
+	t.Chdir("all")
+	check()
 }
