@@ -277,6 +277,38 @@ func TestCopiesExcludeTheSteps(t *testing.T) {
 	}
 }
 
+// Students who add all labs to one folder share much code that they didn't write, such as the finished store of shardkv.
+func TestCopiesExcludeTheFilesThatLabsAdd(t *testing.T) {
+	for _, lab := range labs.Path {
+		t.Run(lab, func(t *testing.T) {
+			c := newCopiesClass(t, lab, "")
+			rafts := map[string]string{"ada": correctRaft, "bob": pollingRaft, "cy": actorRaft}
+			for student, raft := range rafts {
+				for _, added := range labs.Path[1:] {
+					files, _ := labs.Named(added)
+					skeleton, err := labs.Skeleton(files)
+					c.check(err)
+					given, err := goFiles(skeleton, "class/"+student)
+					c.check(err)
+					for _, f := range given {
+						if !strings.Contains(f.Path, "/raft/") {
+							c.write(f.Path, string(f.Data))
+						}
+					}
+				}
+				c.write("class/"+student+"/go.mod", "module raftlab.example/lab\n")
+				c.submit("class/"+student, raft)
+			}
+			c.expect("", "class")
+
+			// The store is too short to make a group alone, so also check that it is excluded.
+			if lab == "shardkv" && !strings.Contains(c.result("jplag/base/kvsrv/client.go"), "return rpc.ErrMaybe") {
+				t.Error("the store doesn't count as given code")
+			}
+		})
+	}
+}
+
 // Ada and Bob split, and each takes the code to a new partner. Then those teams split too.
 func TestCopiesExcludeFormerTeams(t *testing.T) {
 	c := newCopiesClass(t, "", twoDeadlines)

@@ -12,10 +12,9 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"golang.org/x/tools/txtar"
-
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -141,7 +140,7 @@ func TestSkeletonsOfServices(t *testing.T) {
 // The grader must recognize from the files of the starter code which labs the student is working on.
 func TestLabsAreDetectedFromTheSkeleton(t *testing.T) {
 	for lab, want := range map[string]string{
-		"raft": "raft", "kv": "raft kv", "lock": "raft kv lock", "kvlock": "raft kvlock", "shardkv": "raft kvlock shardkv",
+		"raft": "raft", "kv": "raft kv", "lock": "raft kv lock", "kvlock": "raft kvlock", "shardkv": "raft shardkv",
 	} {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, overlaySkeleton(t, labNamed(t, lab).Files())); err != nil {
@@ -160,42 +159,11 @@ func TestLabsAreDetectedFromTheSkeleton(t *testing.T) {
 	}
 }
 
-// inSkeletonLayout reads solutions of MIT's labs from archives in testdata, and converts their paths and imports to
-// the layout of raftlab's starter code. It returns a function that selects converted folders or files by name.
+// inSkeletonLayout returns a function that selects folders or files by name from the result of
+// testkit.InSkeletonLayout.
 func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 	t.Helper()
-	folders := strings.NewReplacer(
-		"src/", "",
-		"kvraft1/rsm", "rsm",
-		"kvsrv1/rpc", "rpc",
-		"kvsrv1/lock", "lock",
-		"kvsrv1/", "kvsrv/",
-		"shardkv1/shard", "shard",
-		"shardkv1/", "shardkv/",
-	)
-	code := strings.NewReplacer(
-		`"6.5840/kvraft1/rsm"`, `"raftlab.example/lab/rsm"`,
-		`"6.5840/kvsrv1"`, `"raftlab.example/lab/kvsrv"`,
-		`"6.5840/kvsrv1/`, `"raftlab.example/lab/`,
-		`"6.5840/shardkv1/`, `"raftlab.example/lab/`,
-		"1\"\n", "\"\n",
-		`"6.5840/`, `"raftlab.example/lab/`,
-		"[]tester.IService", "[]any",
-		"StartKVServer(ends", "StartKVServer(tc *tester.TesterClnt, ends",
-	)
-
-	all := fstest.MapFS{}
-	for _, name := range archives {
-		a, err := txtar.ParseFile("testdata/" + name + ".txtar")
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, f := range a.Files {
-			text := code.Replace(string(f.Data))
-			all[folders.Replace(f.Name)] = &fstest.MapFile{Data: []byte(text), Mode: 0o444}
-		}
-	}
-
+	all := testkit.InSkeletonLayout(t, "testdata", archives...)
 	return func(names ...string) fs.FS {
 		some := fstest.MapFS{}
 		for file, f := range all {
@@ -230,6 +198,13 @@ func TestLabsOfCourseInOwnLayout(t *testing.T) {
 			checkAllPass(t, grade(t, o))
 		})
 	}
+}
+
+// The skeleton of shardkv has a finished store, which must be a correct kvsrv.
+func TestTheGivenStoreIsCorrect(t *testing.T) {
+	t.Parallel()
+	files := overlaySkeleton(t, labNamed(t, "shardkv").Files())
+	checkAllPass(t, grade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "kvsrv").Files(), Seeds: 1}))
 }
 
 // Without fencing tokens, a client that sleeps past the end of its lease overwrites the data of the next lock holder.

@@ -7,6 +7,8 @@ import (
 	"path"
 	"strings"
 	"testing/fstest"
+
+	"golang.org/x/tools/txtar"
 )
 
 // A Test is the part of *testing.T and *testscript.TestScript that reports a fatal error.
@@ -36,4 +38,41 @@ func MIT2025(t Test, lab fs.FS) fs.FS {
 		checkout["src/raft1/"+path.Base(name)] = &fstest.MapFile{Data: []byte(imports.Replace(string(code)))}
 	}
 	return checkout
+}
+
+// InSkeletonLayout reads solutions of MIT's labs from txtar archives in dir, such as "kvsrv/2025". It converts their
+// paths and imports to the layout of raftlab's skeletons.
+func InSkeletonLayout(t Test, dir string, archives ...string) fstest.MapFS {
+	folders := strings.NewReplacer(
+		"src/", "",
+		"kvraft1/rsm", "rsm",
+		"kvsrv1/rpc", "rpc",
+		"kvsrv1/lock", "lock",
+		"kvsrv1/", "kvsrv/",
+		"shardkv1/shard", "shard",
+		"shardkv1/", "shardkv/",
+	)
+	code := strings.NewReplacer(
+		`"6.5840/kvraft1/rsm"`, `"raftlab.example/lab/rsm"`,
+		`"6.5840/kvsrv1"`, `"raftlab.example/lab/kvsrv"`,
+		`"6.5840/kvsrv1/`, `"raftlab.example/lab/`,
+		`"6.5840/shardkv1/`, `"raftlab.example/lab/`,
+		"1\"\n", "\"\n",
+		`"6.5840/`, `"raftlab.example/lab/`,
+		"[]tester.IService", "[]any",
+		"StartKVServer(ends", "StartKVServer(tc *tester.TesterClnt, ends",
+	)
+
+	all := fstest.MapFS{}
+	for _, name := range archives {
+		a, err := txtar.ParseFile(path.Join(dir, name+".txtar"))
+		if err != nil {
+			t.Fatalf("%v", err)
+		}
+		for _, f := range a.Files {
+			text := code.Replace(string(f.Data))
+			all[folders.Replace(f.Name)] = &fstest.MapFile{Data: []byte(text), Mode: 0o444}
+		}
+	}
+	return all
 }
