@@ -22,7 +22,14 @@
   import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import { type AllCode, adoptCode } from '../storage/allCode.ts';
   import { sameFiles } from '../storage/files.ts';
-  import { changedLabs, importLabs, mixesModules, nestKvlock, resetLab } from '../storage/labBorders.ts';
+  import {
+    changedLabs,
+    importLabs,
+    mixesModules,
+    nestKvlock,
+    resetLab,
+    withOwnStore,
+  } from '../storage/labBorders.ts';
   import type { Reason } from '../storage/versions.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
@@ -36,12 +43,11 @@
     availableLabs,
     LAB_PARTS,
     LAB_TITLES,
-    LABS_WITHOUT_RAFT,
     MAIN_FILES,
-    MAIN_LABS,
     PART_TITLES,
     type Packages,
     partOfPage,
+    routeOf,
   } from '../workbench/labs.ts';
   import { codeMessages, MODIFIER_KEY } from '../workbench/messages.ts';
   import { applyEdits, toUtf8Offset } from '../workbench/offsets.ts';
@@ -115,7 +121,7 @@
   const { workerPool } = $derived(downloads);
 
   const navItems = $derived(
-    [...MAIN_LABS, ...LABS_WITHOUT_RAFT].flatMap((labId) =>
+    routeOf(pageLab).flatMap((labId) =>
       LAB_PARTS[labId]!.map((name, i) => ({
         name,
         href: `../${name}/`,
@@ -558,6 +564,12 @@
       if (project.version === 0) showTodo();
       // A learner who has already typed keeps the cursor.
       workbench.restoreCursor(project.version === 0 ? undefined : workbench.cursor);
+
+      const withStore = withOwnStore(project.files, labSkeleton, skeletonHashes);
+      if (withStore !== project.files) {
+        project.replace(withStore);
+        refreshEditor();
+      }
 
       // Select this page's lab now that the stored files are loaded. If the lab's files are missing, add its skeleton.
       // Do that only if raft/raft.go exists, because the skeleton may not fit a folder with a different layout.

@@ -7,7 +7,6 @@
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Lab, Review } from '../grader/api.ts';
   import BackupOffer from '../lesson/BackupOffer.svelte';
-  import { ProgressStore } from '../lesson/progress.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { nextPage, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
@@ -88,7 +87,7 @@
   );
   const passedPart = $derived(verdict && grading.passedPart(partOfPage(part), lab));
   /** The name of the next part, which may belong to the next lab. */
-  const nextPart = $derived(nextPage(part, new ProgressStore(() => localStorage).all.done));
+  const nextPart = $derived(nextPage(part));
   /** The command that grades this part in a terminal. */
   const command = $derived(
     [

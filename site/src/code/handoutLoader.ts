@@ -3,7 +3,7 @@ import type { Loader } from 'astro/loaders';
 import type { Files } from '../grader/api.ts';
 import { readRepositoryFile, resolveLinks } from '../manual/documents.ts';
 import { filterFiles } from '../storage/files.ts';
-import { hashText, nestKvlock } from '../storage/labBorders.ts';
+import { folderName, hashText, nestKvlock } from '../storage/labBorders.ts';
 import { handoutOf, LAB_PARTS, partOfPage } from '../workbench/labs.ts';
 import { parseTxtar } from '../workbench/txtar.ts';
 
@@ -77,11 +77,17 @@ export function readSkeleton(lab: string): Files {
 
   // The learner's folder already has a README.
   const added = nestKvlock(filterFiles(files, (path) => !path.startsWith('README')));
-  return labBelow === 'raft' ? added : { ...readSkeleton(labBelow), ...added };
+  if (labBelow === 'raft') return added;
+
+  // The folder to leave out may have been nested, as kvsrv/lock is.
+  const without = /^Without: (\w+)$/m.exec(archive)?.[1];
+  return { ...filterFiles(readSkeleton(labBelow), (path) => folderName(path) !== without), ...added };
 }
 
 /** Returns the hashes of the Go files in the skeletons of all labs. */
 export function hashSkeletons(): number[] {
-  const files: Files = Object.assign({}, ...Object.keys(LAB_PARTS).map(readSkeleton));
-  return Object.values(filterFiles(files, (path) => path.endsWith('.go'))).map(hashText);
+  const texts = Object.keys(LAB_PARTS).flatMap((lab) =>
+    Object.values(filterFiles(readSkeleton(lab), (path) => path.endsWith('.go'))),
+  );
+  return [...new Set(texts)].map(hashText);
 }

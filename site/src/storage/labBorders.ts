@@ -126,6 +126,20 @@ export function hashText(text: string): number {
 }
 
 /**
+ * Returns the folder with the package kvsrv of the open lab's skeleton, unless the learner has changed that package.
+ * The lab shardkv comes with a finished kvsrv, which is the task of another lab. So a look at one of these labs must
+ * neither give that task away, nor leave shardkv without its store. If nothing changes, the result is `files` itself.
+ */
+export function withOwnStore(files: Files, skeleton: Files, skeletonHashes: readonly number[]): Files {
+  const storeIn = (folder: Files): Files => filterFiles(filesOf(folder, ['kvsrv']), isSource);
+  const [present, wanted] = [storeIn(files), storeIn(skeleton)];
+  const texts = Object.values(present);
+  const isUntouched = texts.length > 0 && texts.every((text) => skeletonHashes.includes(hashText(text)));
+  const differs = Object.entries(wanted).some(([path, text]) => path in present && present[path] !== text);
+  return isUntouched && differs ? { ...files, ...wanted } : files;
+}
+
+/**
  * Returns the folder after importing a zip or a backup. That replaces the labs that it contains, and the shared files
  * that they may need.
  *

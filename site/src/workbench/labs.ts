@@ -1,5 +1,6 @@
 // Lists the titles, parts and Go packages of the labs, and detects which labs a learner's folder implements.
 
+import { MAIN_LABS, MIT_LABS } from '../base/labPath.ts';
 import type { Files, Text } from '../grader/api.ts';
 import { folderName, isKvlockFile } from '../storage/labBorders.ts';
 
@@ -27,22 +28,13 @@ export const LAB_PARTS: Record<string, readonly string[]> = {
   shardkv: ['shards', 'recovery', 'fencing', 'challenges'],
 };
 
-/** The labs in the recommended order. */
-export const MAIN_LABS = ['raft', 'kv', 'lock', 'shardkv'];
-/** An alternative to the labs before shardkv, for learners who have no Raft. */
-export const LABS_WITHOUT_RAFT = ['kvsrv', 'kvlock'];
+/** Returns the labs that are done one after the other, and that include the given one. */
+export const routeOf = (lab: string): string[] => (MIT_LABS.includes(lab) ? MIT_LABS : MAIN_LABS);
 
-/**
- * Returns the page to continue with after a passed part, or undefined after the last one. `done` has the IDs of
- * the learner's progress.
- */
-export function nextPage(page: string, done: ReadonlySet<string>): string | undefined {
-  // A learner who has worked on kv comes to kvsrv only because shardkv needs it. The others go on to kvlock.
-  const knowsKv = LAB_PARTS['kv']!.some((name) => done.has(`code/${name}`));
-  const routes = [MAIN_LABS, knowsKv ? ['kvsrv', 'shardkv'] : [], [...LABS_WITHOUT_RAFT, 'shardkv']];
-  const pages = routes
-    .map((labs) => labs.flatMap((lab) => LAB_PARTS[lab]!))
-    .find((route) => route.includes(page))!;
+/** Returns the page to continue with after a passed part, or undefined after the last one. */
+export function nextPage(page: string): string | undefined {
+  const lab = Object.keys(LAB_PARTS).find((name) => LAB_PARTS[name]!.includes(page))!;
+  const pages = routeOf(lab).flatMap((name) => LAB_PARTS[name]!);
   return pages[pages.indexOf(page) + 1];
 }
 

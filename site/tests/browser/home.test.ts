@@ -225,7 +225,7 @@ test('the list of labs shows one order, and has every part once it is unfolded',
     '3. Lock',
     '4. Sharded key/value service',
   ]);
-  await page.getByText('No Raft yet?').click();
+  await page.getByText('Taking MIT’s course?').click();
   for (const part of Object.values(LAB_PARTS).flat())
     assert.ok(await page.isVisible(`.card[href="/code/${part}/"]`), part);
 });

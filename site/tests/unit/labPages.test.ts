@@ -1,6 +1,7 @@
 // Tests the list of the lab pages, and that all labs can share one folder.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MAIN_LABS, MIT_LABS } from '../../src/base/labPath.ts';
 import { hashSkeletons, readSkeleton } from '../../src/code/handoutLoader.ts';
 import { pathForImport, placeLooseFiles, tabsOf } from '../../src/code/labFiles.ts';
 import type { Files } from '../../src/grader/api.ts';
@@ -17,14 +18,13 @@ import {
   nestKvlock,
   resetLab,
   restoreLab,
+  withOwnStore,
 } from '../../src/storage/labBorders.ts';
 import { stripTopFolder } from '../../src/workbench/folder.ts';
 import {
   availableLabs,
   LAB_PARTS,
-  LABS_WITHOUT_RAFT,
   MAIN_FILES,
-  MAIN_LABS,
   nextPage,
   PART_TITLES,
   readPackages,
@@ -53,10 +53,24 @@ test('each lab with a handout has pages, and each page has a unique name and its
 test('no skeleton replaces a file of another, or makes an unrelated lab look begun', () => {
   for (const lab of labs) {
     assert.ok(MAIN_FILES[lab]! in readSkeleton(lab), lab);
-    assert.deepEqual({ ...allSkeletons, ...readSkeleton(lab) }, allSkeletons, lab);
+    // The store has two versions. The next test is about them.
+    const replaced = changedFiles(allSkeletons, { ...allSkeletons, ...readSkeleton(lab) });
+    assert.deepEqual(replaced, MIT_LABS.includes(lab) ? ['kvsrv/client.go', 'kvsrv/server.go'] : [], lab);
   }
   const files = { ...readSkeleton('kv'), ...readSkeleton('kvlock') };
   assert.deepEqual(availableLabs(files, packages), ['raft', 'kv', 'kvsrv', 'kvlock']);
+});
+
+test('an untouched store is finished in shardkv, and unwritten in its own lab', () => {
+  const [given, task] = [readSkeleton('shardkv'), readSkeleton('kvsrv')];
+  assert.ok(!('kvsrv/lock/lock.go' in given));
+  assert.deepEqual(only(withOwnStore(task, given, hashes), 'kvsrv'), only(given, 'kvsrv'));
+  assert.deepEqual(only(withOwnStore(given, task, hashes), 'kvsrv'), only(task, 'kvsrv'));
+
+  const begun = { ...task, 'kvsrv/server.go': 'package kvsrv' };
+  for (const files of [begun, given, readSkeleton('raft')])
+    assert.equal(withOwnStore(files, given, hashes), files);
+  assert.equal(withOwnStore(given, readSkeleton('kv'), hashes), given);
 });
 
 test('the lock in a folder from “grade init --lab kvlock” makes room for the other lock', () => {
@@ -189,12 +203,12 @@ test('an import mixes modules if it renames or moves the module of the remaining
 });
 
 test('the next part follows the order in the list of labs', () => {
-  const walk = (page: string | undefined, done: string[] = []): string[] =>
-    page ? [page, ...walk(nextPage(page, new Set(done)), [...done, `code/${page}`])] : [];
+  const walk = (page: string | undefined): string[] => (page ? [page, ...walk(nextPage(page))] : []);
   const pagesOf = (...names: string[]): string[] => names.flatMap((lab) => LAB_PARTS[lab]!);
 
-  assert.deepEqual([...MAIN_LABS, ...LABS_WITHOUT_RAFT].sort(), labs.toSorted());
+  const path = /^var Path = \[\]string\{(.*)\}$/m.exec(readRepositoryFile('labs/labs.go'))![1];
+  assert.deepEqual(MAIN_LABS, JSON.parse(`[${path}]`));
+  assert.deepEqual([...MAIN_LABS, ...MIT_LABS].sort(), labs.toSorted());
   assert.deepEqual(walk('election'), pagesOf('raft', 'kv', 'lock', 'shardkv'));
-  assert.deepEqual(walk('kvsrv-basic', ['code/service']), pagesOf('kvsrv', 'shardkv'));
-  assert.deepEqual(walk('kvsrv-basic'), pagesOf('kvsrv', 'kvlock', 'shardkv'));
+  assert.deepEqual(walk('kvsrv-basic'), pagesOf('kvsrv', 'kvlock'));
 });
