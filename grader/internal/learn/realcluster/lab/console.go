@@ -5,41 +5,71 @@ package main
 import (
 	"bufio"
 	"fmt"
-	"log"
+	"math"
 	"os"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster/lab/labrpc"
 )
 
+const consoleHelp = `
+  status    shows what each server believes
+  cut 1     cuts S1 off from the others, and "heal" connects it again
+  @1 LINE   sends a line only to S1, even if it is cut off
+  kill 1    kills S1, and "restart 1" starts it again
+  help      shows this list. Ctrl-C ends the program`
+
+const outcomeUnknown = "S%d no longer leads, so %q may or may not be committed.\n"
+
+var lineForOneServer = regexp.MustCompile(`^@[Ss]?\d+\s`)
+
 // runConsole returns at the end of the input. If this process is a single server, servers is nil.
 func runConsole(c cluster, servers processes) {
-	fmt.Println(c.help)
-	if servers != nil {
-		fmt.Println(`"kill 0" kills server S0, and "restart 0" starts it again. Ctrl-C stops all.`)
-	}
-
+	fmt.Println(c.help + consoleHelp)
 	peers := c.dial()
-	go awaitFirstLeader(peers)
+	go func() {
+		if state := lastingState(peers, nil); state != hasLeader {
+			fmt.Println(state) // the likely reason why the new cluster elects no leader
+		}
+	}()
 
 	run := c.connect(peers)
 	previous := make(chan struct{}) // closed when the previous command is done
 	close(previous)
 
 	input := bufio.NewScanner(os.Stdin)
+	input.Buffer(nil, math.MaxInt)
 	for input.Scan() {
 		line := strings.TrimSpace(input.Text())
-		if line == "" {
-			continue
-		}
-
-		switch words := strings.Fields(line); words[0] {
-		case "kill":
-			forServers(servers, words[1:], servers.kill)
-		case "restart":
-			forServers(servers, words[1:], servers.restart)
+		switch words := strings.Fields(line); {
+		case line == "":
+		case len(line) > 64<<10:
+			fmt.Println("This line is ignored, because it is longer than 64 KiB.")
+		case line == "help":
+			fmt.Println(c.help + consoleHelp)
+		case line == "status":
+			printStatus(peers)
+		case line == "heal":
+			setCut(peers, nil)
+		case words[0] == "cut":
+			if group := c.parseServers(words[1:]); group != nil {
+				setCut(peers, group)
+			}
+		case servers == nil && (words[0] == "kill" || words[0] == "restart"):
+			fmt.Println("This terminal runs only one server. Stop it with Ctrl-C.")
+		case words[0] == "kill":
+			servers.kill(c.parseServers(words[1:])...)
+		case words[0] == "restart":
+			servers.restart(c.parseServers(words[1:])...)
+		case lineForOneServer.MatchString(line):
+			for _, me := range c.parseServers(words[:1]) {
+				go runAt(c, me, strings.TrimSpace(line[len(words[0]):]))
+			}
 		default:
 			// A command may wait for a server that you have yet to restart. So it runs in the
 			// background, after the previous one.
@@ -53,34 +83,69 @@ func runConsole(c cluster, servers processes) {
 			await(done, peers, c.todo)
 		}
 	}
-	if err := input.Err(); err != nil {
-		log.Printf("cannot read the next line: %v", err)
-	}
 }
 
-// forServers calls do for the servers with the given names, such as "0" or "S0".
-func forServers(servers processes, names []string, do func(me int)) {
-	if servers == nil {
-		fmt.Println("This terminal runs only one server. Stop it with Ctrl-C.")
-		return
-	}
+// parseServers returns the servers with names such as "0" or "S0", or nil after a mistake.
+func (c cluster) parseServers(names []string) (servers []int) {
 	if len(names) == 0 {
-		fmt.Printf("Add the number of a server, from 0 to %d.\n", len(servers)-1)
+		fmt.Printf("Add the number of a server, from 0 to %d.\n", len(c.addrs)-1)
 	}
 	for _, name := range names {
-		me, err := strconv.Atoi(strings.TrimLeft(name, "Ss"))
-		if err != nil || me < 0 || me >= len(servers) {
-			fmt.Printf("There is no server %q. They are 0 to %d.\n", name, len(servers)-1)
-			return
+		me, err := strconv.Atoi(strings.TrimLeft(name, "@Ss"))
+		if err != nil || me < 0 || me >= len(c.addrs) {
+			fmt.Printf("There is no server %q. They are 0 to %d.\n", name, len(c.addrs)-1)
+			return nil
 		}
-		do(me)
+		servers = append(servers, me)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(servers)))
+}
+
+// setCut tells all servers which of them are cut off.
+func setCut(peers []*labrpc.ClientEnd, servers []int) {
+	for _, peer := range peers {
+		go peer.Call("Monitor.Cut", servers, new(bool))
+	}
+	time.Sleep(200 * time.Millisecond) // waiting for all replies would let a frozen server delay us
+	printStatus(peers)
+}
+
+// printStatus prints each server's own view.
+func printStatus(peers []*labrpc.ClientEnd) {
+	rows := slices.Repeat([]string{"doesn't answer"}, len(peers))
+	statuses := askAll(peers)
+	for range peers {
+		if status := <-statuses; status.Answered {
+			rows[status.Server] = status.String()
+		}
+	}
+	for me, row := range rows {
+		fmt.Printf("S%d: %s\n", me, row)
 	}
 }
 
-// awaitFirstLeader prints the likely reason if a new cluster elects no leader.
-func awaitFirstLeader(peers []*labrpc.ClientEnd) {
-	if state := lastingState(peers, nil); state != hasLeader {
-		fmt.Println(state)
+// runAt runs a line with a new client that reaches only server me, and only during its term.
+func runAt(c cluster, me int, line string) {
+	peer := c.dial()[me]
+	before := statusOf(peer)
+	if !before.IsLeader {
+		fmt.Printf("S%d doesn't lead, so it takes no commands.\n", me)
+		return
+	}
+	fmt.Printf("Waiting for S%d to answer %q. You can go on typing.\n", me, line)
+
+	var isOver atomic.Bool
+	peer.IsCut = isOver.Load
+	go func() {
+		c.connect(slices.Repeat([]*labrpc.ClientEnd{peer}, len(c.addrs)))(line)
+		isOver.Store(true)
+	}()
+	for statusOf(peer).Term == before.Term {
+		time.Sleep(pollInterval)
+	}
+	time.Sleep(time.Second) // an answer may be on its way
+	if !isOver.Swap(true) {
+		fmt.Printf(outcomeUnknown, me, line)
 	}
 }
 
@@ -123,12 +188,14 @@ const hasLeader = "There is a leader."
 func describeState(peers []*labrpc.ClientEnd) string {
 	leader, answers := findLeader(peers)
 	switch {
-	case answers <= len(peers)/2:
-		return fmt.Sprintf("Raft needs a majority, but only %d of %d servers answered.", answers, len(peers))
-	case leader == -1 && len(peers) == 1:
+	case leader.IsLeader:
+		return hasLeader
+	case len(answers) <= len(peers)/2:
+		return fmt.Sprintf("Raft needs a majority, but only %d of %d servers answered.", len(answers), len(peers))
+	case len(answers[0].Cut) > 0:
+		return `No majority has a leader, and the network is cut. Type "heal".`
+	case len(peers) == 1:
 		return "No server leads. A single server must count its vote without any reply."
-	case leader == -1:
-		return "No server leads. If your Raft is unfinished, write part 1 next: election."
 	}
-	return hasLeader
+	return "No server leads. If your Raft is unfinished, write part 1 next: election."
 }

@@ -5,6 +5,7 @@ package main
 
 import (
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -28,6 +29,7 @@ var lines = service{
 type Lines struct {
 	rf      raftapi.Raft
 	applied atomic.Int64 // the index of the last command that was applied
+	started sync.Map     // by index, the lines that this server took as leader
 }
 
 func startLines(peers []*labrpc.ClientEnd, me int, disk *tester.Persister) (raftapi.Raft, any) {
@@ -48,6 +50,10 @@ func (s *Lines) apply(applyCh chan raftapi.ApplyMsg, disk *tester.Persister) {
 		if !msg.CommandValid {
 			continue
 		}
+		line, wasStarted := s.started.LoadAndDelete(msg.CommandIndex)
+		if wasStarted && line != msg.Command {
+			fmt.Printf("lost %q: another command took index %d\n", line, msg.CommandIndex)
+		}
 		fmt.Printf("applied %d: %v\n", msg.CommandIndex, msg.Command)
 		if msg.CommandIndex == 1 && disk.RaftStateSize() == 0 {
 			fmt.Println("has saved nothing. If your Raft is unfinished, write part 3 next: persistence.")
@@ -65,6 +71,9 @@ type Started struct {
 // Start is an RPC handler that passes a line to Raft.
 func (s *Lines) Start(line string, reply *Started) {
 	reply.Index, reply.Term, reply.IsLeader = s.rf.Start(line)
+	if reply.IsLeader {
+		s.started.Store(reply.Index, line)
+	}
 }
 
 // HasApplied is an RPC handler that reports whether the server has reached an index.
@@ -78,31 +87,30 @@ const pollInterval = 50 * time.Millisecond
 func submit(peers []*labrpc.ClientEnd, line string) {
 	for ; ; time.Sleep(pollInterval) {
 		leader, _ := findLeader(peers)
-		if leader == -1 {
+		if !leader.IsLeader {
 			continue
 		}
 
 		var started Started
-		ok := peers[leader].Call("Lines.Start", line, &started)
+		ok := peers[leader.Server].Call("Lines.Start", line, &started)
 		if ok && !started.IsLeader {
 			continue
 		}
-		if !ok || !awaitApplied(peers[leader], started) {
+		if !ok || !awaitApplied(peers, leader.Server, started) {
 			// Sending it again could apply it twice. The key/value lab solves that problem.
-			fmt.Printf("S%d no longer leads, so %q may or may not be committed.\n", leader, line)
+			fmt.Printf(outcomeUnknown, leader.Server, line)
 		}
 		return
 	}
 }
 
-// awaitApplied reports whether the leader applies a command before it loses its term.
-func awaitApplied(leader *labrpc.ClientEnd, command Started) bool {
+// awaitApplied reports whether a server applies a command while it is still the leader.
+func awaitApplied(peers []*labrpc.ClientEnd, server int, command Started) bool {
 	for ; ; time.Sleep(pollInterval) {
 		var applied bool
-		var status Status
-		ok := leader.Call("Lines.HasApplied", command.Index, &applied) &&
-			leader.Call("Monitor.Status", struct{}{}, &status)
-		if !ok || status.Term != command.Term {
+		ok := peers[server].Call("Lines.HasApplied", command.Index, &applied)
+		leader, _ := findLeader(peers) // a server that is cut off doesn't know of its successor
+		if !ok || leader.Term > command.Term || statusOf(peers[server]).Term != command.Term {
 			return false
 		}
 		if applied {

@@ -81,7 +81,9 @@ func main() {
 		servers := startProcesses(c)
 		runConsole(c, servers)
 		fmt.Println("The input has ended, so the cluster stops.")
-		servers.killAll()
+		for me := range servers {
+			servers.kill(me)
+		}
 	case *isChild:
 		go exitWithParent()
 		startServer(c, *me)

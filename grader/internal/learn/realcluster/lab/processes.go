@@ -89,20 +89,18 @@ func printLines(me int, output io.Reader) {
 	}
 }
 
-// kill is kill -9: the server gets no chance to save anything. It may have ended already.
-func (all processes) kill(me int) {
-	all[me].cmd.Process.Kill()
-	<-all[me].ended
+// kill is kill -9: a server gets no chance to save anything. It may have ended already.
+func (all processes) kill(servers ...int) {
+	for _, me := range servers {
+		all[me].cmd.Process.Kill()
+		<-all[me].ended
+	}
 }
 
-func (all processes) restart(me int) {
-	all.kill(me)
-	all[me] = startProcess(me)
-}
-
-func (all processes) killAll() {
-	for me := range all {
-		all.kill(me)
+func (all processes) restart(servers ...int) {
+	all.kill(servers...)
+	for _, me := range servers {
+		all[me] = startProcess(me)
 	}
 }
 

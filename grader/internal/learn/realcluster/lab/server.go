@@ -1,6 +1,6 @@
 package main
 
-// This file runs one server.
+// This file runs one server, and lets the console watch it and cut it off.
 
 import (
 	"fmt"
@@ -8,6 +8,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster/lab/labrpc"
@@ -20,13 +22,25 @@ const dataDir = ".cluster"
 
 // startServer starts server me in this process.
 func startServer(c cluster, me int) {
+	// A restart doesn't heal the network, so copy the cut from a server that is running.
+	var cut atomic.Pointer[[]int]
+	cut.Store(new([]int))
+	if _, others := findLeader(c.dial()); len(others) > 0 {
+		cut.Store(&others[0].Cut)
+	}
+
+	peers := c.dial()
+	for i, peer := range peers {
+		peer.IsCut = func() bool { return slices.Contains(*cut.Load(), me) != slices.Contains(*cut.Load(), i) }
+	}
+
 	// The port is also the lock on the server's file: only one process can listen on it.
 	listener := listen(c.addrs[me])
 	disk := openDisk(c, me)
 
-	rf, handlers := c.start(c.dial(), me, disk)
+	rf, handlers := c.start(peers, me, disk)
 	go announce(rf, disk)
-	go func() { log.Fatal(labrpc.Serve(listener, c.id(), rf, handlers, &Monitor{rf})) }()
+	go func() { log.Fatal(labrpc.Serve(listener, c.id(), rf, handlers, &Monitor{me, rf, &cut})) }()
 }
 
 func listen(addr string) net.Listener {
@@ -74,33 +88,73 @@ func announce(rf raftapi.Raft, disk *tester.Persister) {
 	}
 }
 
-// A Monitor tells the console about a server.
-type Monitor struct{ rf raftapi.Raft }
+// A Monitor has a server's RPC handlers for the console, whose calls pass through any cut.
+type Monitor struct {
+	me  int
+	rf  raftapi.Raft
+	cut *atomic.Pointer[[]int] // the servers that are cut off. They reach only each other
+}
 
-// Status is a server's own view of the cluster.
+// Status is a server's own view of the cluster. It is zero if the server hasn't answered.
 type Status struct {
-	Term     int
-	IsLeader bool
+	Server, Term       int
+	Answered, IsLeader bool
+	Cut                []int
+}
+
+func (s Status) String() string {
+	text := fmt.Sprintf("term %d", s.Term)
+	if s.IsLeader {
+		text += ", believes that it leads"
+	}
+	if slices.Contains(s.Cut, s.Server) {
+		text += ", is cut off"
+	}
+	return text
 }
 
 // Status is an RPC handler.
 func (m *Monitor) Status(_ struct{}, reply *Status) {
+	*reply = Status{Server: m.me, Answered: true, Cut: *m.cut.Load()}
 	reply.Term, reply.IsLeader = m.rf.GetState()
 }
 
-// findLeader asks all servers. It returns the leader with the highest term, or -1, and
-// the number of servers that answered.
-func findLeader(peers []*labrpc.ClientEnd) (leader, answers int) {
-	leader, term := -1, 0
-	for i, peer := range peers {
-		var status Status
-		if !peer.Call("Monitor.Status", struct{}{}, &status) {
-			continue
+// Cut is an RPC handler that replaces the list of the servers that are cut off.
+func (m *Monitor) Cut(servers []int, _ *bool) { m.cut.Store(&servers) }
+
+func statusOf(peer *labrpc.ClientEnd) (status Status) {
+	peer.Call("Monitor.Status", struct{}{}, &status)
+	return status
+}
+
+// askAll asks all servers at once, so that a frozen one delays no other answer. Receive one
+// Status for each server: after 0.3 s, a zero Status stands for each that is missing.
+func askAll(peers []*labrpc.ClientEnd) <-chan Status {
+	statuses := make(chan Status, 2*len(peers))
+	for _, peer := range peers {
+		go func() { statuses <- statusOf(peer) }()
+		time.AfterFunc(300*time.Millisecond, func() { statuses <- Status{} })
+	}
+	return statuses
+}
+
+// findLeader returns a leader as soon as a majority has reported its term, or else a zero
+// Status. It also returns the answers so far.
+func findLeader(peers []*labrpc.ClientEnd) (leader Status, answers []Status) {
+	statuses := askAll(peers)
+	serversInTerm := make(map[int]int)
+	for range peers {
+		status := <-statuses
+		if status.Answered {
+			answers = append(answers, status)
+			serversInTerm[status.Term]++
 		}
-		answers++
-		if status.IsLeader && status.Term >= term {
-			leader, term = i, status.Term
+		if status.IsLeader && status.Term >= leader.Term {
+			leader = status
+		}
+		if leader.IsLeader && serversInTerm[leader.Term] > len(peers)/2 {
+			return leader, answers
 		}
 	}
-	return leader, answers
+	return Status{}, answers
 }

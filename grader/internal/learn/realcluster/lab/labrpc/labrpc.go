@@ -29,11 +29,14 @@ const (
 var client = &http.Client{Timeout: timeout, Transport: &http.Transport{MaxIdleConnsPerHost: 16}}
 
 // ClientEnd is a connection to one server.
-type ClientEnd struct{ addr, cluster string }
+type ClientEnd struct {
+	addr, cluster string
+	IsCut         func() bool // if set, reports whether calls get lost. Only for package main
+}
 
 // Dial returns a connection to the server at addr, which need not be running yet.
 // Only package main may call it, because the tests have no real network.
-func Dial(addr, cluster string) *ClientEnd { return &ClientEnd{addr, cluster} }
+func Dial(addr, cluster string) *ClientEnd { return &ClientEnd{addr: addr, cluster: cluster} }
 
 // Call runs the method svcMeth ("Raft.RequestVote") on the other server and waits
 // for the reply. The method has two parameters, the second one a pointer, and no
@@ -42,6 +45,11 @@ func Dial(addr, cluster string) *ClientEnd { return &ClientEnd{addr, cluster} }
 // which may take seconds. The reply must be a new zero value. Several calls may
 // run at the same time, and they may overtake each other.
 func (e *ClientEnd) Call(svcMeth string, args interface{}, reply interface{}) bool {
+	if e.IsCut != nil && e.IsCut() {
+		time.Sleep(timeout) // a real network doesn't tell the caller either
+		return false
+	}
+
 	var body bytes.Buffer
 	if err := labgob.NewEncoder(&body).Encode(args); err != nil {
 		log.Panicf("labrpc: cannot encode the arguments of %s: %v", svcMeth, err)

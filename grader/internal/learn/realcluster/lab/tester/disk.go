@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"syscall"
+	"time"
 )
 
 const headerSize = 4 + 8
@@ -59,7 +61,13 @@ func replaceFile(file string, data []byte) error {
 		return err
 	}
 
-	if err := os.Rename(f.Name(), file); err != nil {
+	// Windows refuses a rename while another program, such as a virus scanner, has the file open.
+	err = os.Rename(f.Name(), file)
+	for try := 0; err != nil && runtime.GOOS == "windows" && try < 200; try++ {
+		time.Sleep(10 * time.Millisecond)
+		err = os.Rename(f.Name(), file)
+	}
+	if err != nil {
 		return err
 	}
 	return syncDir(filepath.Dir(file))
@@ -74,5 +82,9 @@ func syncDir(dir string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(f.Sync(), f.Close())
+	err = f.Sync()
+	if errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
+		err = nil // neither can some file systems, such as VirtualBox's shared folders
+	}
+	return errors.Join(err, f.Close())
 }
