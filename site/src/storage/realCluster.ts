@@ -19,10 +19,22 @@ export interface RealCluster {
   stubs: Files;
   /** The hashes of those files in all releases. */
   stubHashes: Record<string, number[]>;
+  /** The hashes of the program's files, and of our section of each README, where earlier releases differ. */
+  outdatedHashes: Record<string, number[]>;
 }
+
+/** Begins a section of a README. */
+const HEADING = '\n## ';
 
 /** Git on Windows changes the line endings even of untouched files. */
 const withUnixLines = (text: string): string => text.replaceAll('\r\n', '\n');
+
+/** Go hashes a text's bytes in UTF-8, so each byte becomes one character here. */
+function hasHash(hashes: number[] | undefined, text: string): boolean {
+  if (!hashes) return false;
+  const bytes = new TextEncoder().encode(withUnixLines(text));
+  return hashes.includes(hashText(Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')));
+}
 
 const goFilesIn = (files: Files, dir: string): string[] =>
   Object.keys(files).filter((path) => dirOf(path) === dir && path.endsWith('.go'));
@@ -30,6 +42,34 @@ const goFilesIn = (files: Files, dir: string): string[] =>
 function isLabFolder(files: Files, cluster: RealCluster): boolean {
   const module = /^module\s+"?([^\s"]+)/m.exec(files['go.mod'] ?? '')?.[1];
   return module === cluster.module && ['raft/', 'raftapi/'].every((dir) => goFilesIn(files, dir).length > 0);
+}
+
+/** Reports whether the folder has an earlier release's program, without a change. See IsOutdated in Go. */
+function isOutdated(files: Files, cluster: RealCluster): boolean {
+  const missing = Object.keys(cluster.program).filter((path) => !(path in files));
+  const closedDirs = ['', ...missing.map(dirOf)];
+  const isOld = (path: string): boolean => hasHash(cluster.outdatedHashes[path], files[path]!);
+  const isUntouched = (path: string): boolean =>
+    isOld(path) ||
+    withUnixLines(files[path]!) === cluster.program[path] ||
+    hasHash(cluster.stubHashes[path], files[path]!);
+
+  const paths = Object.keys(files).filter((path) => path.endsWith('.go'));
+  return (
+    paths.some(isOld) &&
+    paths.every((path) => (path in cluster.program ? isUntouched(path) : !closedDirs.includes(dirOf(path))))
+  );
+}
+
+/** Returns the READMEs that have an earlier release's section unchanged, with today's instead. */
+function updatedReadmes(files: Files, cluster: RealCluster): Files {
+  const updated: Files = {};
+  for (const [path, { section }] of Object.entries(cluster.readmes)) {
+    const text = files[path] ?? '';
+    const old = text.split(HEADING).find((part) => hasHash(cluster.outdatedHashes[path], part));
+    if (old !== undefined) updated[path] = text.replace(HEADING + old, () => section);
+  }
+  return updated;
 }
 
 /**
@@ -41,8 +81,12 @@ export function withCluster(files: Files, cluster: RealCluster): Files | undefin
 
   const hasStore = ['kv/', 'kvapi/'].every((dir) => goFilesIn(files, dir).length > 0);
   const program = filterFiles(cluster.program, (path) => hasStore || path !== cluster.storeFile);
-  const isStub = (path: string): boolean =>
-    cluster.stubHashes[path]?.includes(hashText(withUnixLines(files[path]!))) ?? false;
+  const isStub = (path: string): boolean => hasHash(cluster.stubHashes[path], files[path]!);
+
+  if (isOutdated(files, cluster)) {
+    const differs = (path: string): boolean => withUnixLines(files[path] ?? '') !== program[path];
+    return { ...files, ...filterFiles(program, differs), ...updatedReadmes(files, cluster) };
+  }
 
   // A learner who has the program may have changed, renamed or deleted its files.
   if (cluster.markerFile in files) {
@@ -60,7 +104,8 @@ export function withCluster(files: Files, cluster: RealCluster): Files | undefin
 }
 
 /** Undoes withCluster. If the learner has changed or extended the program, the folder stays as it is. */
-export function withoutCluster(files: Files, cluster: RealCluster): Files {
+export function withoutCluster(folder: Files, cluster: RealCluster): Files {
+  const files = isOutdated(folder, cluster) ? withCluster(folder, cluster)! : folder;
   const isUntouched = (path: string): boolean =>
     path in files ? withUnixLines(files[path]!) === cluster.program[path] : path === cluster.storeFile;
   if (![...Object.keys(cluster.program), ...goFilesIn(files, '')].every(isUntouched)) return files;

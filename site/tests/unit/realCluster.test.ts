@@ -1,7 +1,7 @@
 // Tests that a download has the program for "go run .", and that opening it gives the learner's folder back.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
@@ -19,6 +19,16 @@ const STUB = 'labrpc/labrpc.go';
 const raft = readSkeleton('raft');
 const complete = withCluster(raft, cluster)!;
 
+/** Returns the program and the READMEs of release 0.14. */
+function readRelease(): Files {
+  const file = '../../../grader/internal/learn/realcluster/testdata/release-0.14.txtar';
+  const [, ...parts] = readFileSync(new URL(file, import.meta.url), 'utf8').split(/^-- (.+) --\n/m);
+  const files: Files = {};
+  for (let i = 0; i < parts.length; i += 2) files[parts[i]!] = parts[i + 1]!;
+  return filterFiles(files, (path) => path !== cluster.storeFile);
+}
+const outdated = { ...raft, ...readRelease() };
+
 const untouched: Record<string, Files> = {
   raft,
   steps: filterFiles(raft, (path) => !path.startsWith('README')),
@@ -33,6 +43,10 @@ const changed: Record<string, Files> = {
   'own program': { ...raft, 'try.go': 'package main\n' },
   'changed program': { ...complete, 'main.go': 'package main\n', ...readSkeleton('kv') },
   'stub is back': { ...complete, [STUB]: raft[STUB]! },
+  'earlier release': outdated,
+  'earlier release with notes': { ...outdated, 'README.md': `${outdated['README.md']}\n## Notes\n` },
+  'earlier release, changed': { ...outdated, 'main.go': 'package main\n' },
+  'earlier release, extended': { ...outdated, 'mine.go': 'package main\n' },
 };
 
 test('a download has the same files as the folder after grade init', (t) => {
@@ -59,6 +73,10 @@ test('a download opens as the folder that was saved', () => {
     assert.ok('main.go' in download, name);
     assert.deepEqual(openDownload(toZip(download)), files, name);
   }
+});
+
+test('a download of an earlier release opens without its program', () => {
+  assert.deepEqual(openDownload(toZip(outdated)), untouched.steps);
 });
 
 test('a program that the learner has changed or extended is kept', () => {

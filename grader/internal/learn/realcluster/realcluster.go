@@ -37,6 +37,8 @@ const (
 	MarkerFile = "labrpc/serve.go"
 	// StoreFile needs the learner's package kv.
 	StoreFile = "store.go"
+
+	heading = "\n## " // begins a section of a README
 )
 
 // StubHashes has the FNV-1a hashes of the stubs that the program replaces, in each version that was released.
@@ -44,6 +46,20 @@ var StubHashes = map[string][]uint32{
 	"labgob/labgob.go": {0x9ea41225, 0x4aaa8147, 0x7a4a8046},
 	"labrpc/labrpc.go": {0xb74e47cf, 0x7fe12b24},
 	"tester/tester.go": {0x2d21cd10, 0xffa36a74, 0xd4085557},
+}
+
+// OutdatedHashes has the hashes of the program's files in earlier releases, where they differ from today's. For a
+// README, it has the hash of our section, after the "## " of its heading.
+var OutdatedHashes = map[string][]uint32{
+	"README.md":        {0x14eef5d9},
+	"README.zh.md":     {0x2d1c30ad},
+	"console.go":       {0x05c62295},
+	"labrpc/labrpc.go": {0x44c7d36f},
+	"lines.go":         {0xeda75e74},
+	"main.go":          {0x25af3c1b},
+	"processes.go":     {0xd88b064c},
+	"server.go":        {0xb68680eb},
+	"tester/disk.go":   {0x30e17d2c},
 }
 
 // Program returns the program's Go files by their paths in a learner's folder.
@@ -65,7 +81,6 @@ type Readme struct {
 
 // Readmes returns the English and the Chinese text by file name.
 func Readmes() map[string]Readme {
-	const heading = "\n## "
 	readmes := make(map[string]Readme)
 	for _, name := range must(fs.Glob(embedded, "readme/*")) {
 		head, section, _ := strings.Cut(string(must(embedded.ReadFile(name))), heading)
@@ -81,8 +96,8 @@ func IsLabFolder(folder map[string]string) bool {
 }
 
 // Additions returns the files to write into a lab's folder, so that it has the whole program. Nothing that the learner
-// wrote is lost: the result only replaces untouched stubs, and extends the READMEs. If a learner's file is in the way,
-// the error names it.
+// wrote is lost: the result only replaces untouched files of ours, and extends the READMEs. If a learner's file is in
+// the way, the error names it.
 //
 // withCluster in site/src/storage/realCluster.ts does the same for the website's downloads.
 func Additions(folder map[string]string) (map[string]string, error) {
@@ -92,8 +107,14 @@ func Additions(folder map[string]string) (map[string]string, error) {
 		delete(additions, StoreFile)
 	}
 
+	if IsOutdated(folder) {
+		maps.Copy(additions, updatedReadmes(folder))
+		maps.DeleteFunc(additions, func(name, text string) bool { return withUnixLines(folder[name]) == text })
+		return additions, nil
+	}
+
 	// A learner who has the program may have changed, renamed or deleted its files. But the lab kv may be new, and
-	// "Start over" on the website brings the stubs back.
+	// "Start over" on the website brings the stubs back. So these files must also compile with each earlier program.
 	if _, ok := folder[MarkerFile]; ok {
 		maps.DeleteFunc(additions, func(name, _ string) bool {
 			code, exists := folder[name]
@@ -121,6 +142,48 @@ func Additions(folder map[string]string) (map[string]string, error) {
 	return additions, nil
 }
 
+// IsOutdated reports whether the folder has the program of an earlier release, and Additions can replace it. Its files
+// depend on each other, so one that the learner has changed or added keeps all of them as they are.
+func IsOutdated(folder map[string]string) bool {
+	program := Program()
+
+	// A learner's file may use package main's declarations, or be a renamed file of another package.
+	closedDirs := map[string]bool{".": true}
+	for name := range program {
+		if _, exists := folder[name]; !exists {
+			closedDirs[path.Dir(name)] = true
+		}
+	}
+
+	hasOutdatedFile := false
+	for name, code := range folder {
+		current, isOurs := program[name]
+		switch {
+		case path.Ext(name) != ".go":
+		case hasHash(OutdatedHashes[name], code):
+			hasOutdatedFile = true
+		case isOurs && withUnixLines(code) != current && !isStub(name, code):
+			return false
+		case !isOurs && closedDirs[path.Dir(name)]:
+			return false
+		}
+	}
+	return hasOutdatedFile
+}
+
+// updatedReadmes returns the folder's READMEs that have an earlier release's section unchanged, with today's instead.
+func updatedReadmes(folder map[string]string) map[string]string {
+	updated := make(map[string]string)
+	for name, readme := range Readmes() {
+		for _, section := range strings.Split(folder[name], heading) {
+			if hasHash(OutdatedHashes[name], section) {
+				updated[name] = strings.Replace(folder[name], heading+section, readme.Section, 1)
+			}
+		}
+	}
+	return updated
+}
+
 func errInTheWay(name string) error {
 	if StubHashes[name] != nil {
 		return i18n.Errorf("the program for \"go run .\" must replace %s, but you have changed that file. "+
@@ -131,11 +194,16 @@ func errInTheWay(name string) error {
 		"你的文件 %s 与 “go run .” 的程序冲突。请把它移到别的文件夹，然后重试", name)
 }
 
-func isStub(name, code string) bool {
+func isStub(name, code string) bool { return hasHash(StubHashes[name], code) }
+
+func hasHash(hashes []uint32, text string) bool {
 	hash := fnv.New32a()
-	hash.Write([]byte(strings.ReplaceAll(code, "\r\n", "\n"))) // Git on Windows changes the line endings
-	return slices.Contains(StubHashes[name], hash.Sum32())
+	hash.Write([]byte(withUnixLines(text)))
+	return slices.Contains(hashes, hash.Sum32())
 }
+
+// withUnixLines undoes what Git on Windows does even to untouched files.
+func withUnixLines(text string) string { return strings.ReplaceAll(text, "\r\n", "\n") }
 
 func hasPackage(folder map[string]string, dir string) bool {
 	for name := range folder {

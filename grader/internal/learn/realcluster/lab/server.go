@@ -29,9 +29,10 @@ func startServer(c cluster, me int) {
 		cut.Store(&others[0].Cut)
 	}
 
+	isCutOff := func(server int) bool { return slices.Contains(*cut.Load(), server) }
 	peers := c.dial()
 	for i, peer := range peers {
-		peer.IsCut = func() bool { return slices.Contains(*cut.Load(), me) != slices.Contains(*cut.Load(), i) }
+		peer.IsCut = func() bool { return i != me && (isCutOff(me) || isCutOff(i)) }
 	}
 
 	// The port is also the lock on the server's file: only one process can listen on it.
@@ -92,7 +93,7 @@ func announce(rf raftapi.Raft, disk *tester.Persister) {
 type Monitor struct {
 	me  int
 	rf  raftapi.Raft
-	cut *atomic.Pointer[[]int] // the servers that are cut off. They reach only each other
+	cut *atomic.Pointer[[]int] // the servers that are cut off from all others
 }
 
 // Status is a server's own view of the cluster. It is zero if the server hasn't answered.

@@ -29,13 +29,14 @@ func main() {
 	}
 
 	err = json.NewEncoder(os.Stdout).Encode(map[string]any{
-		"module":     realcluster.Module,
-		"program":    realcluster.Program(),
-		"markerFile": realcluster.MarkerFile,
-		"storeFile":  realcluster.StoreFile,
-		"readmes":    realcluster.Readmes(),
-		"stubs":      stubs,
-		"stubHashes": realcluster.StubHashes,
+		"module":         realcluster.Module,
+		"program":        realcluster.Program(),
+		"markerFile":     realcluster.MarkerFile,
+		"storeFile":      realcluster.StoreFile,
+		"readmes":        realcluster.Readmes(),
+		"stubs":          stubs,
+		"stubHashes":     realcluster.StubHashes,
+		"outdatedHashes": realcluster.OutdatedHashes,
 	})
 	if err != nil {
 		log.Fatal(err)
