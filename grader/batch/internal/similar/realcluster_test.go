@@ -7,6 +7,7 @@ import (
 	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
+	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
@@ -32,6 +33,13 @@ func TestProgramOfARealClusterIsNotCompared(t *testing.T) {
 			to[name] = string(data)
 			return err
 		}))
+	}
+
+	archive, err := txtar.ParseFile("../../../internal/learn/realcluster/testdata/release-0.14.txtar")
+	check(err)
+	earlierProgram := make(map[string]string)
+	for _, file := range archive.Files {
+		earlierProgram[file.Name] = string(file.Data)
 	}
 
 	for name, solutions := range map[string][]string{
@@ -63,6 +71,9 @@ func TestProgramOfARealClusterIsNotCompared(t *testing.T) {
 		got := comparedAfterAdding(additions)
 		if diff := cmp.Diff(want, got); diff != "" || len(got) == 0 || len(additions) == 0 {
 			t.Errorf("%s: with %d added files, %d are compared:\n%s", name, len(additions), len(got), diff)
+		}
+		if diff := cmp.Diff(want, comparedAfterAdding(earlierProgram)); diff != "" {
+			t.Errorf("%s: the program of 0.14 is compared:\n%s", name, diff)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package realcluster_test
 
-// This file runs our key/value solution as real processes, kills them, and checks the clients' history with Porcupine.
+// This file runs our key/value solution as real processes, kills them and cuts them off, and checks the clients'
+// history with Porcupine.
 
 import (
 	"encoding/json"
@@ -22,9 +23,9 @@ import (
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
-func TestStoreIsLinearizableUnderKills(t *testing.T) {
+func TestStoreIsLinearizableUnderFaults(t *testing.T) {
 	tier.Long(t)
-	if !survivesKills(t, solved(t, "kv", "correct", "correct-kv")) {
+	if !survivesFaults(t, solved(t, "kv", "correct", "correct-kv")) {
 		t.Error("the history isn't linearizable")
 	}
 }
@@ -32,57 +33,116 @@ func TestStoreIsLinearizableUnderKills(t *testing.T) {
 func TestKillsExposeAnUnsavedLog(t *testing.T) {
 	tier.Long(t)
 	files := solved(t, "kv", "correct", "correct-kv")
-	if survivesKills(t, edited(t, files, "raft/persist.go", "e.Encode(rf.log)", "e.Encode(rf.log[:1])")) {
+	if survivesFaults(t, edited(t, files, "raft/persist.go", "e.Encode(rf.log)", "e.Encode(rf.log[:1])")) {
 		t.Error("the history is linearizable, although the servers don't save their logs")
 	}
 }
 
-// survivesKills reports whether the history of four clients is linearizable after each of 35 rounds of kill -9. The
-// first 10 rounds kill all three servers at once. The others kill the leader, or any server.
-func survivesKills(t *testing.T, files steps.Files) bool {
-	source, err := os.ReadFile("testdata/client.go")
-	must(t, err)
-	files["client/main.go"] = string(source)
-	client := build(t, files, "./client")
-
-	term := startCluster(t, build(t, files, "."))
-	h := &history{began: time.Now()}
-	for id := range 4 {
-		h.startClient(t, id, exec.Command(client, append([]string{filepath.Base(term.dataDir())}, term.addrs...)...))
+// The leader of this service answers a Get from its own state, which is only wrong if it was replaced.
+func TestCutsExposeAStaleRead(t *testing.T) {
+	tier.Long(t)
+	const start = "	index, term, leader := kv.rf.Start(*op)\n"
+	const localRead = `if _, isLeader := kv.rf.GetState(); isLeader && op.Kind == "get" {
+		*reply = kv.change(*op)
+		kv.mu.Unlock()
+		return
 	}
-	awaitProgress := func() {
-		t.Helper()
-		want := len(h.operations()) + 40
-		if !eventually(func() bool { return len(h.operations()) >= want }) {
-			t.Fatal("the clients make no progress")
-		}
+	`
+	s := startStore(t, edited(t, solved(t, "kv", "correct", "correct-kv"), "kv/server.go", start, localRead+start))
+	s.readFromOldLeader(0, hang)
+	if s.isLinearizable() {
+		t.Error("the history is linearizable, although a leader that was cut off has answered a Get")
+	}
+}
+
+// survivesFaults reports whether the history of four clients is linearizable after each of 35 rounds of kill -9. The
+// first 10 rounds kill all three servers at once. The others kill the leader, or any server, and every fifth of them
+// also cuts the leader off.
+func survivesFaults(t *testing.T, files steps.Files) bool {
+	s := startStore(t, files)
+	for id := range randomClients {
+		s.startRandomClient(id)
 	}
 
 	kills := 0
-	defer func() { t.Logf("%d kills, %d operations", kills, len(h.operations())) }()
-	awaitProgress()
+	defer func() { t.Logf("%d kills, %d operations", kills, len(s.operations())) }()
+	s.awaitProgress()
 	for round := range 35 {
 		victims := []int{0, 1, 2}
 		switch {
 		case round >= 10 && round%2 == 0:
-			victims = []int{term.leader()}
+			victims = []int{s.leader()}
 		case round >= 10:
 			victims = []int{round % 3}
 		}
 
-		term.kill9(victims...)
+		s.kill9(victims...)
 		kills += len(victims)
 		if len(victims) == 1 {
-			awaitProgress() // the victim falls behind the others' snapshots
+			s.awaitProgress() // the victim falls behind the others' snapshots
 		}
-		term.restart(victims...)
-		awaitProgress()
+		s.restart(victims...)
+		s.awaitProgress()
 
-		if !porcupine.CheckOperations(storeModel, h.operations()) {
+		if round >= 10 && round%5 == 0 {
+			s.readFromOldLeader(round, 2*time.Second)
+			s.awaitProgress()
+		}
+		if !s.isLinearizable() {
 			return false
 		}
 	}
 	return true
+}
+
+const randomClients = 4
+
+// A store is a running cluster, and the history of its clients.
+type store struct {
+	*terminal
+	*history
+	client string // the path of the program in testdata/client.go
+}
+
+func startStore(t *testing.T, files steps.Files) store {
+	source, err := os.ReadFile("testdata/client.go")
+	must(t, err)
+	files["client/main.go"] = string(source)
+	client := build(t, files, "./client")
+	return store{startCluster(t, build(t, files, ".")), &history{began: time.Now()}, client}
+}
+
+func (s store) isLinearizable() bool { return porcupine.CheckOperations(storeModel, s.operations()) }
+
+func (s store) awaitProgress() {
+	s.t.Helper()
+	want := len(s.operations()) + 40
+	if !eventually(func() bool { return len(s.operations()) >= want }) {
+		s.t.Fatal("the clients make no progress")
+	}
+}
+
+// readFromOldLeader cuts the leader off, lets the majority write a new key, and then asks the old leader for that key.
+// A correct server never answers, so the network heals after patience at the latest.
+func (s store) readFromOldLeader(round int, patience time.Duration) {
+	s.t.Helper()
+	key := fmt.Sprint("cut", round)
+	old := s.cutLeader()
+
+	writer := s.startClient(randomClients+2*round, slices.Delete(slices.Clone(s.addrs), old, old+1))
+	hung := time.AfterFunc(hang, writer.stop)
+	if _, ok := writer.do(operation{Kind: "append", Key: key, Value: "new"}); !ok {
+		s.t.Fatal("the majority takes no write")
+	}
+	hung.Stop()
+	writer.stop()
+
+	reader := s.startClient(randomClients+2*round+1, s.addrs[old:old+1])
+	unanswered := time.AfterFunc(patience, reader.stop)
+	defer unanswered.Stop()
+	reader.do(operation{Kind: "get", Key: key})
+	reader.stop()
+	s.cut()
 }
 
 // An operation and its result are the JSON that testdata/client.go reads and writes.
@@ -128,40 +188,57 @@ func (h *history) begin(client int, op operation) (end func(result)) {
 	}
 }
 
-// startClient gives random operations to a client's process until the test ends.
-func (h *history) startClient(t *testing.T, id int, cmd *exec.Cmd) {
-	input, err := cmd.StdinPipe()
-	must(t, err)
-	output, err := cmd.StdoutPipe()
-	must(t, err)
-	must(t, cmd.Start())
+// A client is a process with one clerk.
+type client struct {
+	do   func(operation) (r result, ok bool) // runs and records an operation. It fails after stop
+	stop func()
+}
 
-	var running sync.WaitGroup
-	running.Go(func() {
+// startClient starts a client that knows only the given addresses.
+func (s store) startClient(id int, addrs []string) client {
+	cmd := exec.Command(s.client, append([]string{filepath.Base(s.dataDir())}, addrs...)...)
+	input, err := cmd.StdinPipe()
+	must(s.t, err)
+	output, err := cmd.StdoutPipe()
+	must(s.t, err)
+	must(s.t, cmd.Start())
+
+	stop := sync.OnceFunc(func() {
+		input.Close()
+		cmd.Wait()
+	})
+	s.t.Cleanup(stop)
+
+	requests, results := json.NewEncoder(input), json.NewDecoder(output)
+	do := func(op operation) (r result, ok bool) {
+		end := s.begin(id, op)
+		if requests.Encode(op) != nil || results.Decode(&r) != nil {
+			return r, false
+		}
+		end(r)
+		return r, true
+	}
+	return client{do, stop}
+}
+
+// startRandomClient gives random operations to a new client until the test ends.
+func (s store) startRandomClient(id int) {
+	client := s.startClient(id, s.addrs)
+	go func() {
 		random := rand.New(rand.NewPCG(1, uint64(id)))
-		requests, results := json.NewEncoder(input), json.NewDecoder(output)
 		versions := make(map[string]uint64) // as this client has last read them
 		for n := 0; ; n++ {
 			key := fmt.Sprint("key", random.IntN(3))
 			kind := []string{"get", "get", "append", "put"}[random.IntN(4)]
-			op := operation{kind, key, fmt.Sprintf("%d.%d ", id, n), versions[key]}
-
-			end := h.begin(id, op)
-			var r result
-			if requests.Encode(op) != nil || results.Decode(&r) != nil {
+			r, ok := client.do(operation{kind, key, fmt.Sprintf("%d.%d ", id, n), versions[key]})
+			if !ok {
 				return
 			}
-			end(r)
 			if kind == "get" {
 				versions[key] = r.Version
 			}
 		}
-	})
-	t.Cleanup(func() {
-		input.Close()
-		running.Wait()
-		cmd.Wait()
-	})
+	}()
 }
 
 // storeModel specifies kvapi.Clerk. Its state is the result of a get for one key.

@@ -5,10 +5,12 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
+	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"runtime"
@@ -16,6 +18,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
@@ -34,6 +37,20 @@ func TestFoldersPassVet(t *testing.T) {
 			runGo(t, dir, []string{"GOOS=" + goos}, "vet", "./...")
 		}
 	}
+}
+
+// A learner who has changed an earlier release's program still gets today's store, and today's files instead of stubs.
+func TestAdditionsCompileWithAnEarlierProgram(t *testing.T) {
+	tier.Long(t)
+	files := edited(t, outdated(t), "main.go", "7400", "7500")
+	delete(files, realcluster.StoreFile)
+	for name := range realcluster.StubHashes {
+		files[name] = skeleton(t, "raft")[name]
+	}
+	additions, err := realcluster.Additions(files)
+	must(t, err)
+	maps.Copy(files, additions)
+	runGo(t, write(t, files), nil, "build", "./...")
 }
 
 func TestEachStepCompiles(t *testing.T) {
@@ -149,6 +166,14 @@ func TestStore(t *testing.T) {
 	term.restart(0, 1, 2)
 	answers("get city", `"New!{60}"`)
 
+	old := term.cutLeader()
+	term.enter("@%d append city lost", old)
+	term.await(`Waiting for S%d`, old)
+	answers("append city ?", "OK")
+	term.enter("heal")
+	term.await(`S%d no longer leads, so "append city lost" may or may not`, old)
+	answers("get city", `"New!{60}\?"`)
+
 	// The store's log is of no use to the other service.
 	term.input.Close()
 	must(t, term.cmd.Wait())
@@ -165,6 +190,10 @@ func TestRealWorld(t *testing.T) {
 		{"no server outlives its parent", testNoOrphans},
 		{"servers in separate terminals", testSeparateTerminals},
 		{"a command waits for a majority", testMinority},
+		{"an old leader loses a write", testOldLeader},
+		{"a cut outlasts a restart", testCutAndRestart},
+		{"other lines stay commands", testOtherLines},
+		{"a folder that can't be synced", testUnsyncableFolder},
 		{"a port in use", testPortInUse},
 		{"an address twice", testAddressTwice},
 		{"a second cluster in the folder", testSecondCluster},
@@ -227,6 +256,93 @@ func testMinority(t *testing.T, program string) {
 	term.restart(0)
 	term.await(`applied \d+: two$|"two" may or may not`)
 	term.commit("three")
+}
+
+func testOldLeader(t *testing.T, program string) {
+	term := startCluster(t, program)
+	term.commit("one")
+	old := term.cutLeader()
+	term.enter("@%d old news", old)
+	term.await(`Waiting for S%d`, old)
+
+	term.commit("new news")
+	term.awaitStatus(old, `^term \d+, believes that it leads, is cut off$`)
+	term.awaitStatus(term.leader(), `^term \d+, believes that it leads$`)
+
+	// If the old leader had an uncommitted entry, "old news" has a later index than "new news".
+	term.commit("more news")
+	term.cut()
+	term.seen = 0
+	term.await(`S%d \| lost "old news"`, old)
+	term.await(`S%d \| applied \d+: new news$`, old)
+	term.await(`S%d no longer leads, so "old news" may or may not`, old)
+	if strings.Contains(term.text(), ": old news") {
+		t.Error("a server has applied the write to the old leader")
+	}
+}
+
+func testCutAndRestart(t *testing.T, program string) {
+	term := startCluster(t, program)
+	term.commit("one")
+	term.cut(0)
+	term.restart(0)
+	term.awaitStatus(0, "is cut off")
+
+	// A correct Raft must not be called unfinished.
+	term.kill9(1)
+	term.awaitStatus(1, "doesn't answer")
+	term.enter("two")
+	term.await(`still waiting`)
+	if strings.Contains(term.text()[term.seen:], "unfinished") {
+		t.Error("the console blames the code for a cut")
+	}
+
+	term.restart(0, 1, 2)
+	term.awaitStatus(0, `^term \d+(, believes that it leads)?$`)
+	term.commit("three")
+}
+
+func testOtherLines(t *testing.T, program string) {
+	term := startCluster(t, program)
+	for _, c := range []struct{ line, want string }{
+		{"help", `(?s)status.*cut 1.*heal.*@1.*kill 1.*restart 1`},
+		{"cut", "Add the number of a server"},
+		{"cut 0 3", `There is no server "3"`},
+		{"@3 hello", `There is no server "@3"`},
+		{strings.Repeat("long ", 1<<20), "longer than 64 KiB"},
+	} {
+		term.enter("%s", c.line)
+		term.await("%s", c.want)
+	}
+	for _, line := range []string{"status quo", "help me", "heal the world", "@ana hello"} {
+		term.commit(line)
+	}
+	if strings.Contains(term.text(), "long long") {
+		t.Error("a part of the long line was applied")
+	}
+}
+
+// strace makes the sync of the folder fail as in VirtualBox's shared folders.
+func testUnsyncableFolder(t *testing.T, program string) {
+	if exec.Command("strace", "-o", os.DevNull, "true").Run() != nil {
+		t.Skip("needs strace")
+	}
+	first := startCluster(t, program)
+	data := first.dataDir()
+	first.input.Close()
+	must(t, first.cmd.Wait())
+
+	for errno, want := range map[string]string{"EINVAL": `applied \d+: hello`, "EIO": "cannot save"} {
+		term := start(t, "strace", first.dir, first.addrs,
+			"-f", "-qq", "-o", os.DevNull, "-P", data, "-e", "trace=fsync", "-e", "inject=fsync:error="+errno, program)
+		t.Cleanup(func() { term.input.Close() }) // killing strace doesn't end the program
+		if errno == "EINVAL" {
+			term.commit("hello")
+		}
+		term.await("%s", want)
+		term.input.Close()
+		must(t, term.cmd.Wait())
+	}
 }
 
 func testPortInUse(t *testing.T, program string) {

@@ -57,6 +57,55 @@ func TestAdditions(t *testing.T) {
 	}
 }
 
+func TestAnEarlierProgramIsReplacedOnlyIfUntouched(t *testing.T) {
+	const notes = "\n## Notes\n\nMine.\n"
+	for _, c := range []struct {
+		name       string
+		change     func(steps.Files)
+		isReplaced bool
+	}{
+		{"untouched", func(steps.Files) {}, true},
+		{"Windows line endings", func(f steps.Files) { f["main.go"] = strings.ReplaceAll(f["main.go"], "\n", "\r\n") }, true},
+		{"helper in its own file", func(f steps.Files) { f["labrpc/retry.go"] = "package labrpc" }, true},
+		{"file moved away", func(f steps.Files) { delete(f, realcluster.MarkerFile) }, true},
+		{"changed file", func(f steps.Files) { f["lines.go"] += "// mine\n" }, false},
+		{"changed store", func(f steps.Files) { f["store.go"] += "// mine\n" }, false},
+		{"added file", func(f steps.Files) { f["bench.go"] = "package main" }, false},
+		{"renamed file", func(f steps.Files) {
+			f["tester/file.go"] = f["tester/disk.go"]
+			delete(f, "tester/disk.go")
+		}, false},
+	} {
+		folder := outdated(t)
+		folder["README.md"] += notes
+		c.change(folder)
+
+		want := maps.Clone(folder)
+		if c.isReplaced {
+			maps.Copy(want, realcluster.Program())
+			for name, readme := range realcluster.Readmes() {
+				want[name] = readme.Head + readme.Section
+			}
+			want["README.md"] += notes
+		}
+
+		additions, err := realcluster.Additions(folder)
+		must(t, err)
+		maps.Copy(folder, additions)
+		if diff := cmp.Diff(want, folder); diff != "" {
+			t.Errorf("%s: -want +got\n%s", c.name, diff)
+		}
+	}
+}
+
+func TestAChangedReadmeSurvivesAnUpdate(t *testing.T) {
+	additions, err := realcluster.Additions(edited(t, outdated(t), "README.md", "hello", "hi"))
+	must(t, err)
+	if _, isReplaced := additions["README.md"]; isReplaced || additions["console.go"] == "" {
+		t.Errorf("got the files %v, want the program without README.md", slices.Sorted(maps.Keys(additions)))
+	}
+}
+
 // The program doesn't change the code that the grader compiles.
 func TestGradingIgnoresTheProgram(t *testing.T) {
 	for name, solutions := range map[string][]string{
@@ -83,6 +132,14 @@ func TestGradingIgnoresTheProgram(t *testing.T) {
 
 		if diff := cmp.Diff(read(before), read(after)); diff != "" {
 			t.Errorf("%s: the compiled files differ:\n%s", name, diff)
+		}
+
+		earlier := outdated(t)
+		for file := range realcluster.Program() {
+			after[file] = earlier[file]
+		}
+		if diff := cmp.Diff(read(before), read(after)); diff != "" {
+			t.Errorf("%s: with the program of 0.14, the compiled files differ:\n%s", name, diff)
 		}
 	}
 }

@@ -13,11 +13,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
@@ -64,6 +67,17 @@ func solved(t *testing.T, lab string, solutions ...string) steps.Files {
 	additions, err := realcluster.Additions(files)
 	must(t, err)
 	maps.Copy(files, additions)
+	return files
+}
+
+// outdated returns a solved folder of the lab kv with the program of release 0.14.
+func outdated(t *testing.T) steps.Files {
+	archive, err := txtar.ParseFile("testdata/release-0.14.txtar")
+	must(t, err)
+	files := solved(t, "kv", "correct", "correct-kv")
+	for _, file := range archive.Files {
+		files[file.Name] = string(file.Data)
+	}
 	return files
 }
 
@@ -267,6 +281,67 @@ func (term *terminal) restart(servers ...int) {
 	for _, server := range servers {
 		term.await(`S%d is process \d+\n`, server)
 	}
+}
+
+// cut cuts off the given servers, or heals the network if there are none. It returns when all servers say so.
+func (term *terminal) cut(servers ...int) {
+	term.t.Helper()
+	command := "heal"
+	if len(servers) > 0 {
+		command = "cut " + strings.Trim(fmt.Sprint(servers), "[]")
+	}
+	isDone := func() bool {
+		term.enter("%s", command)
+		for server, row := range term.statusRows() {
+			if !strings.HasPrefix(row, "term") || strings.HasSuffix(row, "is cut off") != slices.Contains(servers, server) {
+				return false
+			}
+		}
+		return true
+	}
+	if !eventually(isDone) {
+		term.t.Fatalf("%q has no effect", command)
+	}
+}
+
+// statusRows returns what the last typed line has printed about each server.
+func (term *terminal) statusRows() (rows []string) {
+	term.t.Helper()
+	for server := range term.addrs {
+		rows = append(rows, term.await(`^S%d: (.*)\n`, server)[1])
+	}
+	return rows
+}
+
+// awaitStatus types "status" until a server's row matches a pattern.
+func (term *terminal) awaitStatus(server int, pattern string) {
+	term.t.Helper()
+	matches := func() bool {
+		term.enter("status")
+		return regexp.MustCompile(pattern).MatchString(term.statusRows()[server])
+	}
+	if !eventually(matches) {
+		term.t.Fatalf("the status of S%d never matches %s", server, pattern)
+	}
+}
+
+// cutLeader cuts off a server that still believes that it leads, and returns it. On a busy machine, the leader can
+// change just before the cut.
+func (term *terminal) cutLeader() (leader int) {
+	term.t.Helper()
+	isCutOff := func() bool {
+		leader = term.leader()
+		term.cut(leader)
+		if strings.Contains(term.statusRows()[leader], "leads") {
+			return true
+		}
+		term.cut()
+		return false
+	}
+	if !eventually(isCutOff) {
+		term.t.Fatal("no leader can be cut off")
+	}
+	return leader
 }
 
 // dataDir returns the folder of the servers' files. Its name is the cluster's ID.

@@ -25,6 +25,58 @@ func serve(t *testing.T, receiver any) *labrpc.ClientEnd {
 	return labrpc.Dial(listener.Addr().String(), "test")
 }
 
+func monitor(me int, rf raftapi.Raft) *Monitor {
+	m := &Monitor{me, rf, new(atomic.Pointer[[]int])}
+	m.cut.Store(new([]int))
+	return m
+}
+
+// steady is a Raft whose state never changes.
+type steady struct {
+	raftapi.Raft
+	term     int
+	isLeader bool
+}
+
+func (rf steady) GetState() (int, bool) { return rf.term, rf.isLeader }
+
+// The console can't have waited for the first two servers, because their calls never return.
+func TestAMinorityIsNotAwaited(t *testing.T) {
+	var peers []*labrpc.ClientEnd
+	for me := range 5 {
+		peers = append(peers, serve(t, monitor(me, steady{term: 2, isLeader: me == 3})))
+	}
+	for _, frozen := range peers[:2] {
+		frozen.IsCut = func() bool { select {} }
+	}
+
+	printStatus(peers)
+	setCut(peers, nil)
+	if leader := awaitLeader(peers); leader != 3 {
+		t.Errorf("got the leader %d, want 3", leader)
+	}
+}
+
+func TestTheMajoritysLeaderIsFound(t *testing.T) {
+	// S0 is an old leader, and S1 has held many elections while it was cut off.
+	var peers []*labrpc.ClientEnd
+	for me, rf := range []steady{{nil, 1, true}, {nil, 9, false}, {nil, 2, false}, {nil, 2, false}, {nil, 2, true}} {
+		peers = append(peers, serve(t, monitor(me, rf)))
+	}
+	if leader := awaitLeader(peers); leader != 4 {
+		t.Errorf("got the leader %d, want 4", leader)
+	}
+}
+
+// awaitLeader asks again if a busy machine has delayed the answers.
+func awaitLeader(peers []*labrpc.ClientEnd) int {
+	for {
+		if leader, _ := findLeader(peers); leader.IsLeader {
+			return leader.Server
+		}
+	}
+}
+
 // electing is a Raft that wins its election just after the first call of GetState.
 type electing struct {
 	raftapi.Raft
@@ -34,7 +86,7 @@ type electing struct {
 func (rf *electing) GetState() (int, bool) { return 1, rf.calls.Add(1) > 1 }
 
 func TestAnElectionIsNoSignOfUnfinishedCode(t *testing.T) {
-	peers := []*labrpc.ClientEnd{serve(t, &Monitor{new(electing)})}
+	peers := []*labrpc.ClientEnd{serve(t, monitor(0, new(electing)))}
 	if state := lastingState(peers, nil); state != hasLeader {
 		t.Errorf("got %q, want %q", state, hasLeader)
 	}
