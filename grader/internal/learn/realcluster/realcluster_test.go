@@ -65,7 +65,9 @@ func TestAnEarlierProgramIsReplacedOnlyIfUntouched(t *testing.T) {
 		isReplaced bool
 	}{
 		{"untouched", func(steps.Files) {}, true},
-		{"Windows line endings", func(f steps.Files) { f["main.go"] = strings.ReplaceAll(f["main.go"], "\n", "\r\n") }, true},
+		{"Windows line endings", func(f steps.Files) {
+			f["main.go"] = strings.ReplaceAll(f["main.go"], "\n", "\r\n")
+		}, true},
 		{"helper in its own file", func(f steps.Files) { f["labrpc/retry.go"] = "package labrpc" }, true},
 		{"file moved away", func(f steps.Files) { delete(f, realcluster.MarkerFile) }, true},
 		{"changed file", func(f steps.Files) { f["lines.go"] += "// mine\n" }, false},
