@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/shell"
@@ -118,10 +119,11 @@ func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
 	if folder != "." {
 		run = strings.Replace(run, "go ", "go -C "+folder+" ", 1)
 	}
-	if has("main.go") {
+	files, _ := readLabFolder(os.DirFS(g.source.Dir)) // the build reports unreadable files
+	if has("main.go") && !realcluster.IsOutdated(files) {
 		r.writeOffer(w, words.Run, run)
 	} else {
-		// "grade init" adds the missing program.
+		// "grade init" writes the missing or outdated program.
 		r.writeOffer(w, words.Run, "grade init "+folder+lang, run)
 	}
 

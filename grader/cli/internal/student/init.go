@@ -41,7 +41,7 @@ your Raft already: then --lab adds that lab, and keeps your code. From then on, 
 tests the last of these labs that the folder has.
 
 In the folder, "go run ." runs your Raft as a real cluster. See its README. If that
-program is missing, grade init adds it.
+program is missing or outdated, grade init writes it.
 
 For MIT's course, --lab kvlock writes a skeleton of lab 2 into an empty folder.
 
@@ -60,8 +60,8 @@ go vet 不联网也不会报错。
 文件夹必须为空，但可以有以点开头的文件。也可以是已经有你的 Raft 的文件夹：这时 --lab
 会添加该实验，你的代码保持不变。此后 grade 测试的是文件夹里顺序最靠后的实验。
 
-在文件夹里，“go run .” 会把你的 Raft 作为真正的集群运行，详见其中的 README。如果缺少
-这个程序，grade init 会补上。
+在文件夹里，“go run .” 会把你的 Raft 作为真正的集群运行，详见其中的 README。如果这个
+程序缺失或已经过时，grade init 会补上。
 
 对于 MIT 的课程，--lab kvlock 会在空文件夹里生成实验 2 的代码骨架。
 

@@ -1,7 +1,7 @@
 package student
 
 // This file implements "grade init" for a folder that has a learner's Raft already. It adds a lab of labs.Path, and the
-// program for "go run ." if the folder lacks it.
+// program for "go run ." if that is missing or outdated.
 
 import (
 	"io/fs"
@@ -121,6 +121,11 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 	}
 	if len(addition.files) > 0 {
 		c.printAddedLab(addition, dir)
+		return nil
+	}
+	if realcluster.IsOutdated(existing) {
+		c.Print("Updated the program that runs your code as a real cluster. README.md explains it. To start it:\n\n%s    go run .\n",
+			"已更新把你的代码作为真正的集群运行的程序，说明见 README.zh.md。启动方法：\n\n%s    go run .\n", cdLine(dir))
 		return nil
 	}
 	c.Print("Added a program that runs your code as a real cluster. README.md explains it. To start it:\n\n%s    go run .\n",
