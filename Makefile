@@ -214,6 +214,7 @@ golden: reports ## rewrite the expected outputs in testdata and in the guides
 	$(GO_TEST) ./raft ./grader/submission ./grader/internal/course/intake -update
 	$(GO_TEST) ./grader/batch -run '^Test(UploadCases|RealMoodleFiles|RefusedTablesAndSettings|WordingOfQuestionsAboutTables)$$' -update
 	$(GO_TEST) ./grader/internal/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
+	$(GO_TEST) ./grader/cli/internal/student -run '^TestSearch' -update
 	$(GO_TEST) ./grader/cli -run '^Test(Scripts|Tour|Guides)$$' -update
 
 # Only the packages that import internal/dev/golden know the flag -update.

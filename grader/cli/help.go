@@ -48,9 +48,9 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 	root.AddCommand(commands...)
 }
 
-// addFlagRow begins the group with the given title with a row for a flag of the root command.
-func addFlagRow(root *cobra.Command, title, flag, description string) {
-	root.Annotations[title] = helpRow(flag, description)
+// addRow adds a row above the commands of the group with the given title. `argument` is what follows the word grade.
+func addRow(root *cobra.Command, title, argument, description string) {
+	root.Annotations[title] += helpRow(argument, description)
 }
 
 func helpRow(name, description string) string { return fmt.Sprintf("  %-18s%s\n", name, description) }

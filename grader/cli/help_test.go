@@ -100,7 +100,7 @@ func TestHelpAndGuideAgreeOnWhatToRunBeforeSubmitting(t *testing.T) {
 	list := func(text, row string) (commands string) {
 		_, text, _ = strings.Cut(text, "Before you submit")
 		text, _, _ = strings.Cut(strings.TrimLeft(text, ":\n"), "\n\n")
-		for _, m := range regexp.MustCompile(`(?m)^`+row+`([a-z-]+( \d+)?)  `).FindAllStringSubmatch(text, -1) {
+		for _, m := range regexp.MustCompile(`(?m)^`+row+`([a-z.]+)  `).FindAllStringSubmatch(text, -1) {
 			commands += m[1] + "; "
 		}
 		return commands

@@ -62,14 +62,17 @@ func (c *commands) root() *cobra.Command {
 		c.student.InitCommand(), c.student.ListCommand(), c.student.WatchCommand())
 	afterFailure := c.Tr("When a test fails:", "测试失败时：")
 	addGroup(root, afterFailure, c.student.ViewCommand(), c.student.DebugCommand())
-	addFlagRow(root, afterFailure, "--prints", c.Tr("Show what your code prints in that run", "显示你的代码在这次运行中的输出"))
+	addRow(root, afterFailure, "--prints", c.Tr("Show what your code prints in that run", "显示你的代码在这次运行中的输出"))
 	beforeSubmitting := c.Tr("Before you submit:", "提交之前：")
-	addGroup(root, beforeSubmitting, c.student.RaceCommand(), c.student.VetCommand(), c.student.HuntCommand())
-	addFlagRow(root, beforeSubmitting, "--seeds 20", c.Tr("Run each test with 20 seeds", "每项测试运行 20 个种子"))
+	addGroup(root, beforeSubmitting)
+	addRow(root, beforeSubmitting, "watch", c.Tr("Let it finish: after a pass, it searches for rare bugs",
+		"等它查找完毕：测试通过后，它会继续查找罕见的错误"))
+	addRow(root, beforeSubmitting, "lab.zip", c.Tr("Grade the archive that you will submit", "为将要提交的压缩包评分"))
 	mainGroups := root.Groups()
 
 	addGroup(root, c.Tr("Other tools:", "其他工具："), c.student.ClinicCommand(), c.student.ReplayCommand(),
-		c.student.BuildCommand(), c.student.SoakCommand())
+		c.student.BuildCommand(), c.student.VetCommand(), c.student.RaceCommand(), c.student.SoakCommand(),
+		c.student.HuntCommand())
 	batch := c.instructor.BatchCommand()
 	batch.AddCommand(c.instructor.WorkerCommand(), c.instructor.MergeCommand(), c.instructor.VerifyCommand(),
 		c.instructor.GradescopeCommand())

@@ -120,6 +120,9 @@ func TestWatchKeysForFailure(t *testing.T) {
 	term.press(strings.Repeat("k", 60), "Failed check: Election Safety") // scroll up to the heading
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
+	term.press("l", "Log of persistence/one_vote, seed 1")
+	term.press("g", "Space more")
+	term.press("l", "FAILED  tests: 1/2")
 
 	write(t, filepath.Join(dir, "raft", "new_test.go"), "package raft\n")
 	term.awaitGrading("Tests that still fail: 1 of 1", "FAILED  tests: 1/2")
@@ -159,6 +162,7 @@ func TestWatchGoesOnToNextPart(t *testing.T) {
 	t.Parallel()
 	term := startInTerminal(t, "watch", "--seeds", "1", "election", "../testdata/correct")
 	term.awaitGrading("n next part: agreement")
+	term.await("Searching. Tried: static checks, data races") // the key interrupts the search
 	term.press("n", "Changed at")
 	term.awaitGrading("n next part: persistence")
 	term.press("\x03", "Next part: grade watch persistence") // Ctrl-C

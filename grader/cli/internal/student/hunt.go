@@ -138,8 +138,8 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	}
 	if err == nil && res.Found != nil {
 		o := c.detailsFor(f.show)
-		o.Saved, o.Work = res.Found.Reproducer, g.options(run)
-		err = explain.Failures(ctx, program, explain.Alone(res.Found.Test), g.withEvidence(ctx, program, o))
+		o.Work = g.options(run)
+		err = g.explainSaved(ctx, program, res.Found.Test, res.Found.Reproducer, o)
 	}
 	run.Stop()
 	interrupted := ctx.Err() != nil
@@ -169,10 +169,23 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	return nil
 }
 
+// explainSaved adds the evidence and the details of o to the failure t, which `saved` repeats.
+func (g *grading) explainSaved(
+	ctx context.Context, p *grader.Program, t *grader.TestResult, saved *grader.Reproducer, o explain.Options,
+) error {
+	o.Saved = saved
+	return explain.Failures(ctx, p, explain.Alone(t), g.withEvidence(ctx, p, o))
+}
+
+// huntFileName returns the name for the files of a hunt's failure, without an extension.
+func huntFileName(res *grader.HuntResult) string {
+	return fmt.Sprintf("hunt-%d-%d", res.Seed, res.Found.Scenario)
+}
+
 // reportFound saves and prints the failure that a hunt has found.
 func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult, dirs []string) error {
 	found := res.Found
-	file, err := c.writeCounterexample(f.save, fmt.Sprintf("hunt-%d-%d", res.Seed, found.Scenario), found)
+	file, err := c.writeCounterexample(f.save, huntFileName(res), found)
 	if err != nil {
 		return err
 	}

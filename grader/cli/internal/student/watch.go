@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"regexp"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -31,19 +32,30 @@ func (c *Commands) WatchCommand() *cobra.Command {
 		Long: c.Tr(`Grade the folder, and grade it again each time your code changes. Tests that failed last
 time run first. Saving a file cancels the grading in progress.
 
+After a pass, watch searches for rare bugs for five minutes. It checks the selected tests
+for data races, and repeats them with more seeds. If you select the whole lab, it also
+hunts with random faults. A find costs no points, and is tried first after the next save.
+There is no search in steps and exams, or with --until-pass or --json.
+
 In a terminal, the report scrolls with the arrow keys and Space, and these keys work:
 
   h  show the next hint            b  open the failing run in the browser
   d  show or hide the details      n  go to the next part or step, after a pass
-  q  quit                          p  go back one step`,
+  l  show or hide the run's log    p  go back one step
+  q  quit`,
 			`为文件夹评分，之后每当代码有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
 进行的评分。
+
+通过之后，watch 会用五分钟继续查找罕见的错误：检查所选测试中的数据竞争，并用更多种子重复
+这些测试。如果选择的是整个实验，还会像 hunt 那样注入随机故障。发现的问题不扣分，下次保存后
+会先重试它。分步练习和测验不做这种查找，使用 --until-pass 或 --json 时也不做。
 
 在终端里，可以用方向键和空格键滚动报告，还可以使用这些按键：
 
   h  显示下一条提示                b  在浏览器中打开失败的运行
   d  显示或隐藏细节                n  通过之后，进入下一部分或下一步
-  q  退出                          p  返回上一步`),
+  l  显示或隐藏这次运行的日志      p  返回上一步
+  q  退出`),
 		Example: c.Tr(`  grade watch                   watch the current folder
   grade watch election          run only one part
   grade watch --until-pass 3A   stop when everything passes`,
@@ -103,6 +115,8 @@ func (c *Commands) watch(cmd *cobra.Command, selected *selectFlags, args []strin
 		fingerprint:  func() uint64 { return files.fingerprint() + s.advances.Load() },
 		pollInterval: 200 * time.Millisecond,
 		grade:        s.grade,
+		retryFind:    s.retryFind,
+		search:       s.search,
 		notify:       s.announce,
 		untilPass:    until,
 		alwaysRunAll: s.screen != nil,
@@ -130,6 +144,10 @@ type watcher struct {
 	// grade runs the tests that match the given pattern, or all selected tests if the pattern is nil. It returns a nil
 	// Result if the code doesn't build.
 	grade func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
+	// search looks for rare bugs if the last grading has passed. It runs while the watcher waits for a change.
+	search func(ctx context.Context)
+	// retryFind tries the last find of a search again, if there is one.
+	retryFind func(ctx context.Context)
 	// notify announces an event. For eventRetrying, n is the number of tests.
 	notify func(what watchEvent, n int)
 
@@ -163,7 +181,7 @@ func (w *watcher) run(ctx context.Context) error {
 			return nil
 		}
 		w.notify(eventWaiting, 0)
-		if !w.waitForChange(ctx, seen) {
+		if !w.searchUntilChange(ctx, seen) {
 			return session.ExitWith(session.ExitInterrupted)
 		}
 		w.notify(eventChanged, 0)
@@ -173,7 +191,7 @@ func (w *watcher) run(ctx context.Context) error {
 var errChanged = errors.New("a file changed")
 
 // gradeRound grades one version of the code. It first retries the previously failed tests. If they pass, or if
-// alwaysRunAll is set, it then runs all tests.
+// alwaysRunAll is set, it then runs all tests. If no test failed before, the last find comes first instead.
 //
 // The parameter `seen` is the fingerprint of the files. If it changes during the grading, gradeRound returns
 // errChanged.
@@ -187,6 +205,10 @@ func (w *watcher) gradeRound(
 			cancel(errChanged)
 		}
 	}()
+
+	if len(failed) == 0 {
+		w.retryFind(ctx)
+	}
 
 	var res *grader.Result
 	retry := len(failed) > 0 && !w.skipRetry
@@ -223,13 +245,30 @@ func (w *watcher) gradeRound(
 	return ranAll, nowFailed, nil
 }
 
-// waitForChange blocks until the files no longer have the given fingerprint, and have stayed unchanged between two
+// searchUntilChange is like waitForChange, but searches meanwhile. The search has ended when it returns.
+func (w *watcher) searchUntilChange(ctx context.Context, seen uint64) bool {
+	untilChange, stop := context.WithCancel(ctx)
+	var search sync.WaitGroup
+	search.Go(func() { w.search(untilChange) })
+	defer search.Wait()
+	defer stop()
+
+	// The search winds down while the files settle, so the next grading doesn't have to wait for it.
+	return w.poll(ctx, seen, stop)
+}
+
+// waitForChange blocks until the files have lost the given fingerprint, and have then stayed unchanged between two
 // polls. It returns false if ctx ends first.
 func (w *watcher) waitForChange(ctx context.Context, seen uint64) bool {
+	return w.poll(ctx, seen, func() {})
+}
+
+// poll implements waitForChange. It calls onChange as soon as it sees a change.
+func (w *watcher) poll(ctx context.Context, seen uint64, onChange func()) bool {
 	tick := time.NewTicker(w.pollInterval)
 	defer tick.Stop()
 
-	last := seen
+	last, hasChanged := seen, false
 	for {
 		select {
 		case <-ctx.Done():
@@ -237,10 +276,12 @@ func (w *watcher) waitForChange(ctx context.Context, seen uint64) bool {
 		case <-tick.C:
 		}
 		now := w.fingerprint()
-		if now != seen && now == last {
+		if now != last {
+			last, hasChanged = now, true
+			onChange()
+		} else if hasChanged {
 			return true
 		}
-		last = now
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 )
@@ -39,6 +41,7 @@ func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (asked []str
 		var files atomic.Uint64
 		w := &watcher{
 			fingerprint: files.Load, pollInterval: time.Second, untilPass: until,
+			search: func(context.Context) {}, retryFind: func(context.Context) {},
 			grade: func(_ context.Context, only *regexp.Regexp) (*grader.Result, error) {
 				what := "all"
 				if only != nil {
@@ -96,6 +99,7 @@ func TestSaveEndsAGradingUnderWay(t *testing.T) {
 		n := 0
 		w := &watcher{
 			fingerprint: files.Load, pollInterval: time.Second, untilPass: true, notify: func(watchEvent, int) {},
+			retryFind: func(context.Context) {},
 			grade: func(ctx context.Context, _ *regexp.Regexp) (*grader.Result, error) {
 				n++
 				if n > 1 {
@@ -108,6 +112,49 @@ func TestSaveEndsAGradingUnderWay(t *testing.T) {
 		}
 		if err := w.run(t.Context()); err != nil || n != 2 {
 			t.Errorf("%v after %d gradings", err, n)
+		}
+	})
+}
+
+// A save ends the search before the next grading begins, and that grading begins as soon as it would without a search.
+// The last find comes before the tests, unless tests have failed since.
+func TestSaveEndsASearch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, quit := context.WithCancel(t.Context())
+		defer quit()
+		begin := time.Now()
+		var events []string
+		note := func(what string) { events = append(events, time.Since(begin).String()+" "+what) }
+
+		var files atomic.Uint64
+		results := []*grader.Result{result(), result("a"), result(), result()}
+		w := &watcher{
+			fingerprint: files.Load, pollInterval: time.Second, notify: func(watchEvent, int) {},
+			retryFind: func(context.Context) { note("find") },
+			grade: func(context.Context, *regexp.Regexp) (*grader.Result, error) {
+				note("tests")
+				r := results[0]
+				results = results[1:]
+				return r, nil
+			},
+			search: func(ctx context.Context) {
+				if len(results) == 0 {
+					quit()
+				}
+				files.Add(1)
+				<-ctx.Done()
+				note("search ends")
+			},
+		}
+		w.run(ctx)
+
+		want := []string{
+			"0s find", "0s tests", "1s search ends",
+			"2s find", "2s tests", "3s search ends",
+			"4s tests", "4s tests", "4s search ends",
+		}
+		if d := cmp.Diff(want, events); d != "" {
+			t.Error(d)
 		}
 	})
 }

@@ -174,7 +174,7 @@ func (s *examWatch) writeUnpassed(b *strings.Builder, r *exerciseReport) (keys [
 		keys = append(keys, c.Tr("d details", "d 细节"))
 	}
 	if failed != nil && repair.CanRepeat(failed) {
-		keys = append(keys, c.Tr("b browser", "b 浏览器"))
+		keys = append(keys, c.logKey(), c.Tr("b browser", "b 浏览器"))
 	}
 	return keys
 }

@@ -95,7 +95,7 @@ func (s *exerciseWatch) page() screen.Page {
 		r.writeUnsolved(&b)
 		keys = s.helpKeys(r)
 		if failed != nil {
-			keys = append(keys, c.Tr("d details", "d 细节"), c.Tr("b browser", "b 浏览器"))
+			keys = append(keys, c.Tr("d details", "d 细节"), c.logKey(), c.Tr("b browser", "b 浏览器"))
 		}
 	}
 

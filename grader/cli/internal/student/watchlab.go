@@ -84,7 +84,8 @@ func (s *labWatch) revealHint() bool {
 func (s *labWatch) navigate(key rune) error {
 	if part := s.nextPart(); key == 'n' && part != "" {
 		s.g.spec.Parts = []string{part}
-		s.advances.Add(1) // changing this counter triggers a grading, just as editing a file does
+		s.finds = findState{} // a find belongs to the part that the student leaves
+		s.advances.Add(1)     // changing this counter triggers a grading, just as editing a file does
 	}
 	return nil
 }
@@ -98,16 +99,31 @@ const (
 )
 
 // text returns the report of the last result for the whole screen.
-func (s *labWatch) text() string { return s.formatReport(fromEnd) }
+func (s *labWatch) text() string {
+	if s.last.find != nil {
+		return s.c.formatFind(s.g, &s.last, s.options(), s.rows())
+	}
+	return s.formatReport(fromEnd)
+}
+
+// rows returns the number of rows for a report on the screen, or 0 without a screen.
+func (s *labWatch) rows() int {
+	if s.screen == nil {
+		return 0
+	}
+	return s.screen.BodyRows()
+}
 
 // formatReport returns the report of the last result.
 func (s *labWatch) formatReport(order reportOrder) string {
 	var b, last strings.Builder
 	end := &report.Ending{
 		Out: &last, Remark: s.summarizeChange(), HiddenTests: s.last.hidden, BuildError: s.last.unlisted,
+		Rows: s.rows(),
 	}
-	if s.screen != nil {
-		end.Rows = s.screen.BodyRows()
+	// Without the screen, the student has read this when the find was tried.
+	if s.finds.isGone && s.screen != nil && s.last.err == nil && s.last.testToFix() == nil {
+		end.Remark = s.c.goneText()
 	}
 
 	o, failed := s.options(), s.last.testToFix()
@@ -147,6 +163,8 @@ func (s *labWatch) formatReport(order reportOrder) string {
 		if !showsRetry {
 			s.writeNotes(&b)
 		}
+	case s.last.res == nil && s.finds.isGone: // the tests are still running
+		r.Text("", end.Remark)
 	}
 	return b.String() + s.environmentNote() + last.String()
 }
@@ -185,9 +203,12 @@ func (s *labWatch) summarizeChange() string {
 // headline sums up the last result in a line.
 func (s *labWatch) headline() string {
 	c, res := s.c, s.last.res
-	if s.last.err != nil {
+	switch {
+	case s.last.err != nil:
 		return c.Tr("No tests ran", "没有运行任何测试")
-	} else if res == nil {
+	case s.last.find != nil:
+		return c.findHeadline(&s.last)
+	case res == nil:
 		return c.Tr("Testing", "正在测试")
 	}
 
@@ -265,7 +286,8 @@ func (s *labWatch) page() screen.Page {
 	}
 	add(next != "", c.Tr("n next part: %s", "n 下一部分：%s", next))
 	add(s.hasHint(), c.Tr("h hint", "h 提示"))
-	add(s.last.res != nil, c.Tr("d details", "d 细节"))
+	add(s.last.res != nil && s.last.find == nil, c.Tr("d details", "d 细节"))
+	add(s.hasLog(), c.logKey())
 	add(s.last.testToFix() != nil, c.Tr("b browser", "b 浏览器"))
 	add(true, c.Tr("q quit", "q 退出"))
 

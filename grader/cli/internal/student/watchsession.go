@@ -41,6 +41,9 @@ type watchSession struct {
 	firstCause *grader.TestResult
 	// showsDetails is toggled by the key d.
 	showsDetails bool
+	// log is the page with the log of a run, which the key l shows instead of the last result. It is nil otherwise.
+	log   *screen.Page
+	finds findState
 }
 
 // A watchSubject contains the behavior that differs between watching a lab (labWatch) and watching the stages
@@ -78,6 +81,9 @@ type watchResult struct {
 	hidden         int             // the number of tests that the course file hides
 	extraHints     int             // the number of hints revealed in addition to --hints
 
+	// find is shown instead of res. Then res has passed, or is nil because the tests have yet to run on new code.
+	find *find
+
 	unlisted *submission.Error // a build error that no test in res has
 	// hadEmptyMethods is set if one of the exam's methods was still empty when this grading started. The learner may
 	// have written the method since then.
@@ -86,10 +92,21 @@ type watchResult struct {
 
 // testToFix returns the test to fix first, or nil.
 func (r *watchResult) testToFix() *grader.TestResult {
-	if r.res == nil {
+	switch {
+	case r.find != nil:
+		return r.find.failure()
+	case r.res == nil:
 		return nil
 	}
 	return report.FixFirst(r.explainable)
+}
+
+// shownProgram returns the program that can repeat the run on the screen.
+func (r *watchResult) shownProgram() (*grader.Program, error) {
+	if r.find != nil {
+		return r.find.on(r.program)
+	}
+	return r.program, nil
 }
 
 // takeTerminal switches to the full-screen display, and redirects the command's output to the display's status line.
@@ -102,7 +119,7 @@ func (s *watchSession) takeTerminal(ctx context.Context, quit func()) {
 		s.stderr = s.c.Stderr
 		s.c.Stdout = s.screen
 		s.c.Stderr = s.screen
-		s.screen.Show(s.subject.page(), screen.Start)
+		s.redraw(screen.Start)
 	}
 }
 
@@ -133,6 +150,16 @@ func (s *watchSession) setLast(r watchResult) {
 	}
 	s.last = r
 	s.firstCause = nil
+	s.log = nil
+}
+
+// redraw shows the current page on the screen. The caller must hold s.mu.
+func (s *watchSession) redraw(at screen.ScrollTarget) {
+	if s.log != nil {
+		s.screen.Show(*s.log, at)
+		return
+	}
+	s.screen.Show(s.subject.page(), at)
 }
 
 // grade implements watcher.grade: it grades once and displays the result. For an error that the student can fix, such
@@ -147,6 +174,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	grade := subject.prepare(&g, only != nil, run)
 	o := c.detailsFor(s.f.show)
 	o.Work = g.options(run)
+	finds := s.finds
 	s.mu.Unlock()
 
 	begin := time.Now()
@@ -170,6 +198,9 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	}
 
 	r.applyCourse(&g)
+	if finds.isCurrent && r.err == nil && r.hasPassed() {
+		r.find = finds.open
+	}
 	res, err := r.res, r.err
 	run.Stop()
 	cause := report.CauseOf(err)
@@ -206,6 +237,9 @@ func (r *watchResult) applyCourse(g *grading) {
 func (s *watchSession) writeExtras(ctx context.Context, r watchResult, res *grader.Result) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if r.find != nil {
+		return s.writeFindExtras(ctx, &r)
+	}
 	if err := s.c.writeArtifacts(ctx, r.program, res, r.unlisted, s.f); err != nil || !s.f.prints.enabled {
 		return err
 	}
@@ -230,7 +264,7 @@ func (s *watchSession) show(r watchResult) {
 	s.setLast(r)
 	switch {
 	case s.screen != nil:
-		s.screen.Show(s.subject.page(), screen.Start)
+		s.redraw(screen.Start)
 	case !c.JSON:
 		fmt.Fprint(c.Stdout, s.subject.text())
 	case err != nil:
@@ -243,19 +277,30 @@ func (s *watchSession) showCause(t *grader.TestResult) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.firstCause = t
-	s.screen.Show(s.subject.page(), screen.Start)
+	s.log = nil
+	s.redraw(screen.Start)
 }
 
 // forgetPass removes a passing result from the screen, because it says nothing about code that has changed since. A
-// failure stays until the next result, because the student may still be reading it.
+// failure or a find stays until the next result, because the student may still be reading it.
 func (s *watchSession) forgetPass() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	passed := s.last.res != nil && s.last.res.Status == grader.Passed && s.last.brokenRule == nil
-	if passed && s.screen != nil {
-		s.setLast(watchResult{})
-		s.screen.Show(s.subject.page(), screen.Stay)
+	s.finds.isCurrent = false
+	if s.last.hasPassed() {
+		s.finds.isGone = false // the student has seen it
 	}
+
+	passed := s.last.res != nil && s.last.res.Status == grader.Passed && s.last.brokenRule == nil
+	if !passed || s.screen == nil {
+		return
+	}
+	if s.last.find != nil && s.finds.open != nil {
+		s.last.res = nil
+	} else {
+		s.setLast(watchResult{})
+	}
+	s.redraw(screen.Stay)
 }
 
 // announce implements watcher.notify.
@@ -282,8 +327,8 @@ func (s *watchSession) announce(what watchEvent, n int) {
 func (s *watchSession) refit() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.screen != nil {
-		s.screen.Show(s.subject.page(), screen.Stay)
+	if s.screen != nil && s.log == nil {
+		s.redraw(screen.Stay)
 	}
 }
 
@@ -293,10 +338,14 @@ func (s *watchSession) options() report.Options {
 	o.Hints += s.last.extraHints
 	o.WholeParts = s.g.showsWholeParts()
 	o.WithFlags = s.g.withFlags
+	if s.last.find != nil {
+		o.Replay = s.last.find.replayCommand
+	}
 	return o
 }
 
-// handleKey handles the keys h (hint), d (details) and b (browser), and a resized terminal. The subject handles the rest.
+// handleKey handles the keys h (hint), d (details), l (log) and b (browser), and a resized terminal. The subject
+// handles the rest.
 func (s *watchSession) handleKey(ctx context.Context, key rune) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -304,27 +353,25 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 	var err error
 	switch t := s.last.testToFix(); {
 	case key == screen.Resized:
-		s.screen.Show(s.subject.page(), screen.Stay)
+		s.redraw(screen.Stay)
 	case s.firstCause != nil: // ignore all other keys: they act on the last result, which is not on the screen now
+	case key == 'l':
+		err = s.toggleLog(ctx)
+	case s.log != nil: // the other keys act on the report
 	case key == 'h':
 		revealed := s.subject.revealHint()
 		if revealed {
-			s.screen.Show(s.subject.page(), screen.Change)
+			s.redraw(screen.Change)
 		}
-	case key == 'd' && s.last.res != nil:
+	case key == 'd' && s.last.res != nil && s.last.find == nil:
 		s.showsDetails = !s.showsDetails
 		at := screen.Start
 		if s.showsDetails && (t == nil || !s.subject.page().FromEnd) {
 			at = screen.Change // the details are in the middle of the page
 		}
-		s.screen.Show(s.subject.page(), at)
+		s.redraw(at)
 	case key == 'b' && t != nil && repair.CanRepeat(t):
-		s.c.Print("Recording the run\n", "正在记录这次运行\n")
-		var p *report.ReplayPage
-		p, err = s.c.recordReplayPage(ctx, s.last.program, t, &grader.RunResult{Seed: t.Failure.Seed}, s.options())
-		if err == nil {
-			err = s.c.showPage(p, "")
-		}
+		err = s.openInBrowser(ctx, t)
 	default:
 		err = s.subject.navigate(key)
 	}
@@ -332,4 +379,18 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 	if err != nil {
 		fmt.Fprintln(s.screen, session.Printable(i18n.Message(err).In(s.c.Lang)))
 	}
+}
+
+// openInBrowser shows the failing run of t, which is on the screen. The caller must hold s.mu.
+func (s *watchSession) openInBrowser(ctx context.Context, t *grader.TestResult) error {
+	s.c.Print("Recording the run\n", "正在记录这次运行\n")
+	program, err := s.last.shownProgram()
+	if err != nil {
+		return err
+	}
+	page, err := s.c.recordReplayPage(ctx, program, t, &grader.RunResult{Seed: t.Failure.Seed}, s.options())
+	if err != nil {
+		return err
+	}
+	return s.c.showPage(page, "")
 }

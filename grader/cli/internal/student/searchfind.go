@@ -1,0 +1,166 @@
+package student
+
+// This file reports what a search has found, and what it has tried.
+
+import (
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// A find is a bug that a search has found in code that passed its tests.
+type find struct {
+	method     searchMethod
+	test       *grader.TestResult // the explained failure, or a passed test that has only its data races
+	seed       uint64             // the test's seed; not for a hunt
+	command    string             // repeats the failure; a data race has its own command
+	isRepeated bool               // it was found in earlier code, and is still there
+
+	// The remaining fields are set only for a hunt.
+	scenario int
+	script   *grader.Reproducer
+	file     string // the saved script, or "" if it couldn't be written
+	reseeded bool   // the script fails with another seed than the one in the file
+}
+
+// failure returns the failed test, or nil for a data race.
+func (f *find) failure() *grader.TestResult {
+	if f.test.Failure == nil {
+		return nil
+	}
+	return f.test
+}
+
+// replayCommand implements report.Options.Replay.
+func (f *find) replayCommand(*grader.TestResult, uint64) string { return f.command }
+
+// on returns a version of p that has the find's test.
+func (f *find) on(p *grader.Program) (*grader.Program, error) {
+	if f.script == nil {
+		return p, nil
+	}
+	p, _, err := f.script.On(p)
+	return p, err
+}
+
+// formatFind returns the report on r.find. `rows` is the room on the screen, or 0.
+func (c *Commands) formatFind(g *grading, r *watchResult, o report.Options, rows int) string {
+	f := r.find
+	var b, last strings.Builder
+	o.Ending = &report.Ending{
+		Out: &last, Rows: rows, Summary: c.summarizeFind(g, r),
+		ShowsEvents: f.method == byHunt, // only the event log tells which faults the scenario contains
+	}
+
+	res := explain.Alone(f.test)
+	if f.failure() != nil {
+		res.Status = grader.Failed
+		o.Ending.Command = f.command // the remark has it
+		o.Ending.Remark = c.Tr("Repeat it: %s", "重现：%s", f.command)
+	}
+	report.New(&b, o).Result(res)
+	return b.String() + last.String()
+}
+
+// summarizeFind says where r.find comes from, and what it means for the points.
+func (c *Commands) summarizeFind(g *grading, r *watchResult) string {
+	f := r.find
+	var origin string
+	switch {
+	case f.isRepeated:
+		origin = c.Tr("The last find is still there.", "上次发现的问题仍然存在。")
+	case f.method == byRaces:
+		origin = c.Tr("Found by the race detector.", "由竞争检测器发现。")
+	case f.method == bySeeds:
+		origin = c.Tr("Found with another seed.", "换用其他种子时发现。")
+	default:
+		origin = c.Tr("Found by a hunt, in scenario %d.", "由 hunt 在第 %d 个场景中发现。", f.scenario)
+	}
+	if r.res == nil { // the tests have yet to run on this code
+		return origin
+	}
+
+	points := c.Tr(" The tests passed, and the points stand.", "测试都已通过，得分不变。")
+	if r.hidden > 0 {
+		points = c.Tr(" The visible tests passed, and their points stand.", "可见的测试都已通过，得分不变。")
+	}
+	canCostPoints := f.method == bySeeds || (f.method == byRaces && g.enforcesAdvice())
+	if canCostPoints {
+		points += c.Tr(" A grading with other seeds can lose points for this.", "但如果评分时换用其他种子，就可能因此丢分。")
+	}
+	return origin + points
+}
+
+// findHeadline is the top row of the screen that shows r.find.
+func (c *Commands) findHeadline(r *watchResult) string {
+	what := c.Tr("FOUND a rare failure", "发现罕见的失败")
+	if r.find.method == byRaces {
+		what = c.Tr("FOUND a data race", "发现数据竞争")
+	}
+	if r.res == nil {
+		return what + c.Tr("  testing the new code", "  正在测试新的代码")
+	}
+	return what + c.Tr("  the tests passed  points: %.4g/%.4g", "  测试已通过  得分：%.4g/%.4g", r.res.Points, r.res.Max)
+}
+
+// A searchStatus formats the status line of a search.
+type searchStatus struct {
+	c    *Commands
+	g    *grading
+	plan searchPlan
+}
+
+// tried lists what the search has tried.
+func (s searchStatus) tried(progress searchProgress) string {
+	c := s.c
+	var items []string
+	// The passing grading has run the static checks, and its report has those findings that can be trusted.
+	if s.g.lab.Lab.Hints != 0 && !s.g.hidesLines() {
+		items = append(items, c.Tr("static checks", "静态检查"))
+	}
+
+	switch n := progress.reached[byRaces]; {
+	case n == len(s.plan.tests):
+		items = append(items, c.Tr("data races", "数据竞争"))
+	case n > 0:
+		items = append(items, c.Tr("data races (%d%%)", "数据竞争（%d%%）", 100*n/len(s.plan.tests)))
+	}
+	if n := progress.reached[bySeeds]; n > 0 {
+		items = append(items, c.Tr("%d seeds", "%d 个种子", n))
+	}
+	if n := progress.reached[byHunt]; n > 0 {
+		items = append(items, c.Tr("%d scenarios", "%d 个场景", n))
+	}
+
+	if items == nil {
+		return c.Tr("only the tests", "只有测试")
+	}
+	return strings.Join(items, c.Tr(", ", "、"))
+}
+
+func (s searchStatus) running(progress searchProgress) string {
+	return s.c.Tr("Searching. Tried: %s", "正在继续查找。已尝试：%s", s.tried(progress))
+}
+
+// ended describes a search that has found nothing, and wasn't interrupted.
+func (s searchStatus) ended(progress searchProgress) string {
+	c, g := s.c, s.g
+	text := c.Tr("The search has stopped, and found nothing new. ", "查找已停止，没有新的发现。")
+	if s.plan.hasWork(progress) {
+		text = c.Tr("Searched for %.0f minutes, and found nothing new. ", "查找了 %.0f 分钟，没有新的发现。", searchTime.Minutes())
+	}
+	text += c.Tr("Tried: %s.", "已尝试：%s。", s.tried(progress))
+
+	for method, command := range [...]string{byRaces: "grade race", bySeeds: "grade soak", byHunt: "grade hunt"} {
+		if progress.hasFailed(searchMethod(method)) {
+			return text + c.Tr(" One check ended with an error. To see it: %s", "有一项检查因出错而中止，原因请运行：%s", g.withFlags(command))
+		}
+	}
+	isPartial := !s.plan.hunts && (g.spec.Match != nil || len(g.spec.Parts) > 0)
+	if isPartial && g.course == nil {
+		text += c.Tr(" For the whole lab: %s", "查找整个实验：%s", g.withFlags("grade watch"))
+	}
+	return text
+}

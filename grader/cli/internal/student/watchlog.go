@@ -1,0 +1,79 @@
+package student
+
+// This file implements the key l of grade watch, which shows the log of one run instead of the report.
+
+import (
+	"context"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/screen"
+	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/internal/learn/repair"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+func (c *Commands) logKey() string { return c.Tr("l log", "l 日志") }
+
+// runOnScreen returns the run that the screen is about: the find, the failure, or else a lab's first passing run. It
+// returns nil if there is no such run that can be repeated. The caller must hold s.mu.
+func (s *watchSession) runOnScreen() (*grader.TestResult, *grader.RunResult) {
+	_, isLab := s.subject.(*labWatch)
+	switch found, failed := s.last.find, s.last.testToFix(); {
+	case failed != nil && repair.CanRepeat(failed):
+		return chooseRun(explain.Alone(failed))
+	case found != nil: // a data race
+		return found.test, &grader.RunResult{Seed: found.seed, Status: grader.Passed}
+	case failed == nil && isLab && s.last.res != nil:
+		return firstRun(s.last.res, grader.Passed)
+	}
+	return nil, nil
+}
+
+func (s *watchSession) hasLog() bool {
+	_, run := s.runOnScreen()
+	return run != nil
+}
+
+// toggleLog opens the log, or goes back to the report. The caller must hold s.mu.
+func (s *watchSession) toggleLog(ctx context.Context) error {
+	if s.log != nil {
+		s.log = nil
+		s.redraw(screen.Start)
+		return nil
+	}
+	t, run := s.runOnScreen()
+	if run == nil {
+		return nil
+	}
+
+	program, err := s.last.shownProgram()
+	if err != nil {
+		return err
+	}
+	log, err := runlog.New(ctx, program, t, run, s.g.logOptions(s.f.show))
+	if err != nil {
+		return err
+	}
+	var rows strings.Builder
+	if err := report.New(&rows, s.options()).Log(log); err != nil {
+		return err
+	}
+
+	c := s.c
+	head := c.Tr("Log of %s, seed %d", "%s（种子 %d）的运行日志", session.Printable(t.Part+"/"+t.Name), run.Seed)
+	if found := s.last.find; found != nil && found.method == byHunt {
+		head = c.Tr("Log of scenario %d", "第 %d 个场景的运行日志", found.scenario)
+	}
+	s.log = &screen.Page{
+		Head: head, Body: rows.String(), Keys: c.Tr("l back   g start   G end   q quit", "l 返回   g 开头   G 末尾   q 退出"),
+		More: c.Tr("Space more", "空格 更多"),
+
+		FromEnd: run.Status == grader.Failed, // the log ends with the failure
+		Earlier: c.Tr("k scroll up", "k 向上滚动"),
+	}
+	s.redraw(screen.Start)
+	return nil
+}
