@@ -211,5 +211,6 @@ func TestWatchShowsTheDetailsOfAnExam(t *testing.T) {
 	write(t, file, strings.Replace(string(code), "// EXAM: Write this function.", "reply.VoteGranted = true", 1))
 	term.awaitGrading("What happened", "d details")
 	term.press("d", "──") // only the details have a heading
+	term.press("l", "Log of ")
 	term.press("q", "\x1b[?1049l")
 }

@@ -172,7 +172,7 @@ func (fd *finder) retryScript(ctx context.Context, earlier *find) (*find, error)
 	// A shrunk script may assume who leads. After an edit, it can miss a deadline although the code is correct. The
 	// scenario that it came from assumes nothing.
 	if failure.Kind != check.Safety && failure.Kind != check.Fault {
-		fails, err := fd.scenarioFails(ctx, earlier.scenario)
+		fails, err := fd.scenarioFails(ctx, earlier)
 		if !fails {
 			return nil, err
 		}
@@ -192,8 +192,8 @@ func (fd *finder) retryScript(ctx context.Context, earlier *find) (*find, error)
 	return &again, nil
 }
 
-// scenarioFails reports whether one scenario of the hunt fails, without waiting for it to be shrunk.
-func (fd *finder) scenarioFails(ctx context.Context, scenario int) (bool, error) {
+// scenarioFails reports whether the whole scenario of a hunt's find fails, without waiting for it to be shrunk.
+func (fd *finder) scenarioFails(ctx context.Context, earlier *find) (bool, error) {
 	untilShrinking, stop := context.WithCancel(ctx)
 	defer stop()
 	o := fd.options()
@@ -203,7 +203,9 @@ func (fd *finder) scenarioFails(ctx context.Context, scenario int) (bool, error)
 		}
 	}
 
-	res, err := grader.Hunt(untilShrinking, fd.program, grader.HuntSpec{First: scenario, Scenarios: 1}, o)
+	seed, _ := earlier.script.HuntSeed()
+	scenario := grader.HuntSpec{Seed: seed, First: earlier.scenario, Scenarios: 1}
+	res, err := grader.Hunt(untilShrinking, fd.program, scenario, o)
 	if res == nil {
 		return false, err
 	}

@@ -141,6 +141,9 @@ func TestSearchRetriesAHuntsScript(t *testing.T) {
 	}
 	s.showFind(t.Context(), found)
 	g.Add("the find, with its script and the points", s.lastRows(9))
+	if fails, err := fd.scenarioFails(t.Context(), found); !fails || err != nil {
+		t.Errorf("the whole scenario doesn't confirm the find: %v", err)
+	}
 
 	s.save("raft/raft.go", "electionTimeoutMax = 800", "electionTimeoutMax = 700")
 	g.Add("after an edit that only changes the timing", s.retried())
@@ -149,6 +152,11 @@ func TestSearchRetriesAHuntsScript(t *testing.T) {
 
 	s.saveVote()
 	g.Add("after the repair", s.retried())
+	s.pass()
+	fd.program = s.last.program
+	if fails, err := fd.scenarioFails(t.Context(), found); fails || err != nil {
+		t.Errorf("the whole scenario fails after the repair: %v", err)
+	}
 }
 
 func TestSearchHuntsOnlyInAWholeLab(t *testing.T) {
