@@ -62,7 +62,7 @@ func (c *commands) root() *cobra.Command {
 		c.student.InitCommand(), c.student.ListCommand(), c.student.WatchCommand())
 	afterFailure := c.Tr("When a test fails:", "测试失败时：")
 	addGroup(root, afterFailure, c.student.ViewCommand(), c.student.DebugCommand())
-	addRow(root, afterFailure, "--prints", c.Tr("Show what your code prints in that run", "显示你的代码在这次运行中的输出"))
+	addRow(root, afterFailure, "--prints", c.Tr("Show the whole run as a log, with your prints", "把整次运行连同你的输出显示为日志"))
 	beforeSubmitting := c.Tr("Before you submit:", "提交之前：")
 	addGroup(root, beforeSubmitting)
 	addRow(root, beforeSubmitting, "watch", c.Tr("Let it finish: after a pass, it searches for rare bugs",

@@ -47,9 +47,9 @@ func (c *Commands) HuntCommand() *cobra.Command {
 servers in the middle of a step, cuts links in one direction, and duplicates, delays
 and reorders messages. It also pauses goroutines, freezes servers, and sends bursts of
 commands. Then the faults stop, and a healthy majority must elect a leader and commit.
-With --lab kv, lock or kvraft, simulated clients send requests, and the results must be
-linearizable. Your Raft must already persist its state. hunt doesn't support shardkv,
-kvsrv or kvlock.
+With --lab kv or lock, simulated clients send requests, and the results must be
+linearizable. Your Raft must already persist its state. hunt doesn't support shardkv.
+Of MIT's other labs, it supports only kvraft.
 
 As in the tests, a harmless mistake is not a failure. hunt shrinks the first failing
 scenario to a short script, writes that to a file, and explains the failure.
@@ -59,9 +59,9 @@ many scenarios run. The same code, --seed and --scenarios give the same result o
 machine.`,
 			`在随机场景中运行 DIR 里的服务器，直到某个性质被破坏。场景会让服务器在一步中途崩溃，单向
 切断链路，重复、延迟和打乱消息，还会暂停 goroutine、冻结服务器、同时发送大量命令。随后故障
-停止，健康的多数派必须选出领导者并提交日志。使用 --lab kv、lock 或 kvraft 时，由模拟的客户端
-发送请求，结果必须满足线性一致性。你的 Raft 必须已经实现持久化。hunt 不支持 shardkv、kvsrv 和
-kvlock。
+停止，健康的多数派必须选出领导者并提交日志。使用 --lab kv 或 lock 时，由模拟的客户端
+发送请求，结果必须满足线性一致性。你的 Raft 必须已经实现持久化。hunt 不支持 shardkv。
+在 MIT 课程的其他实验中，它只支持 kvraft。
 
 与测试一样，无害的错误不算失败。hunt 会把第一个失败的场景缩减成简短的脚本，写入文件，并解释失败
 的原因。
