@@ -46,7 +46,7 @@ func (r *Report) Log(log *runlog.Log) error {
 		text, textWidth := r.formatLogText(row, log.Servers, nodeStyle)
 		w.WriteString(mark + r.style.dim(start) + nodeStyle(pad(name, 3)) + " " + text)
 		if row.File != "" {
-			gap := max(2, logCodeColumn-len(mark+start)-4-textWidth)
+			gap := max(2, logCodeColumn-len("*"+start+"S10 ")-textWidth)
 			w.WriteString(strings.Repeat(" ", gap) + r.style.dim(files[row.File]+":"+joinLineNumbers(row.Lines)))
 		}
 		w.WriteByte('\n')

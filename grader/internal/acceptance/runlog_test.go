@@ -77,7 +77,7 @@ func checkLogEvents(t *testing.T, log *runlog.Log, trace *sim.Trace) {
 }
 
 var (
-	termChange = regexp.MustCompile(`(?i)(?:^|[ .])(?:current)?term=(\d+)`)
+	termChange = regexp.MustCompile(`(?:^term| term|urrentTerm|raft\.Term)=(\d+)`)
 	termShown  = regexp.MustCompile(`^(?:becomes leader of|Start\(.*\) returns index \d+,) term (\d+)`)
 )
 

@@ -93,16 +93,9 @@ func (c *Commands) showOutput(ctx context.Context, f *printsFlag, p *grader.Prog
 	// The student has asked for the log, so nothing may push its end off the screen, or write over a pager.
 	c.WriteEnding()
 	fmt.Fprintln(c.Stderr)
-	return c.showLog(ctx, f.stdout, p, t, run, o)
-}
-
-// showLog writes the log of a run of the test t.
-func (c *Commands) showLog(
-	ctx context.Context, w io.Writer, p *grader.Program, t *grader.TestResult, run *grader.RunResult, o runlog.Options,
-) error {
 	log, err := runlog.New(ctx, p, t, run, o)
 	if err == nil {
-		err = c.Report(w, report.Options{}).Log(log)
+		err = c.Report(f.stdout, report.Options{}).Log(log)
 	}
 	if err != nil {
 		return session.NoVerdict(err)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/screen"
-	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/runlog"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
@@ -63,12 +62,9 @@ func (s *watchSession) toggleLog(ctx context.Context) error {
 	}
 
 	c := s.c
-	head := c.Tr("Log of %s, seed %d", "%s（种子 %d）的运行日志", session.Printable(t.Part+"/"+t.Name), run.Seed)
-	if found := s.last.find; found != nil && found.method == byHunt {
-		head = c.Tr("Log of scenario %d", "第 %d 个场景的运行日志", found.scenario)
-	}
+	head, body, _ := strings.Cut(rows.String(), "\n") // the heading stays on the screen
 	s.log = &screen.Page{
-		Head: head, Body: rows.String(), Keys: c.Tr("l back   g start   G end   q quit", "l 返回   g 开头   G 末尾   q 退出"),
+		Head: head, Body: body, Keys: c.Tr("l back   g start   G end   q quit", "l 返回   g 开头   G 末尾   q 退出"),
 		More: c.Tr("Space more", "空格 更多"),
 
 		FromEnd: run.Status == grader.Failed, // the log ends with the failure
