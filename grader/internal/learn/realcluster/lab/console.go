@@ -53,12 +53,12 @@ func runConsole(c cluster, servers processes) {
 		case line == "help":
 			fmt.Println(c.help + consoleHelp)
 		case line == "status":
-			printStatus(peers)
+			printReplies(peers, "Monitor.Status", struct{}{})
 		case line == "heal":
-			setCut(peers, nil)
+			printReplies(peers, "Monitor.Cut", []int{})
 		case words[0] == "cut":
 			if group := c.parseServers(words[1:]); group != nil {
-				setCut(peers, group)
+				printReplies(peers, "Monitor.Cut", group)
 			}
 		case servers == nil && (words[0] == "kill" || words[0] == "restart"):
 			fmt.Println("This terminal runs only one server. Stop it with Ctrl-C.")
@@ -101,19 +101,10 @@ func (c cluster) parseServers(names []string) (servers []int) {
 	return slices.Compact(slices.Sorted(slices.Values(servers)))
 }
 
-// setCut tells all servers which of them are cut off.
-func setCut(peers []*labrpc.ClientEnd, servers []int) {
-	for _, peer := range peers {
-		go peer.Call("Monitor.Cut", servers, new(bool))
-	}
-	time.Sleep(200 * time.Millisecond) // waiting for all replies would let a frozen server delay us
-	printStatus(peers)
-}
-
-// printStatus prints each server's own view.
-func printStatus(peers []*labrpc.ClientEnd) {
+// printReplies calls a method of Monitor on all servers, and prints each server's own view.
+func printReplies(peers []*labrpc.ClientEnd, method string, args any) {
 	rows := slices.Repeat([]string{"doesn't answer"}, len(peers))
-	statuses := askAll(peers)
+	statuses := askAll(peers, method, args)
 	for range peers {
 		if status := <-statuses; status.Answered {
 			rows[status.Server] = status.String()

@@ -121,19 +121,24 @@ func (m *Monitor) Status(_ struct{}, reply *Status) {
 }
 
 // Cut is an RPC handler that replaces the list of the servers that are cut off.
-func (m *Monitor) Cut(servers []int, _ *bool) { m.cut.Store(&servers) }
+func (m *Monitor) Cut(servers []int, reply *Status) {
+	m.cut.Store(&servers)
+	m.Status(struct{}{}, reply)
+}
 
-func statusOf(peer *labrpc.ClientEnd) (status Status) {
-	peer.Call("Monitor.Status", struct{}{}, &status)
+func ask(peer *labrpc.ClientEnd, method string, args any) (status Status) {
+	peer.Call(method, args, &status)
 	return status
 }
 
+func statusOf(peer *labrpc.ClientEnd) Status { return ask(peer, "Monitor.Status", struct{}{}) }
+
 // askAll asks all servers at once, so that a frozen one delays no other answer. Receive one
 // Status for each server: after 0.3 s, a zero Status stands for each that is missing.
-func askAll(peers []*labrpc.ClientEnd) <-chan Status {
+func askAll(peers []*labrpc.ClientEnd, method string, args any) <-chan Status {
 	statuses := make(chan Status, 2*len(peers))
 	for _, peer := range peers {
-		go func() { statuses <- statusOf(peer) }()
+		go func() { statuses <- ask(peer, method, args) }()
 		time.AfterFunc(300*time.Millisecond, func() { statuses <- Status{} })
 	}
 	return statuses
@@ -142,7 +147,7 @@ func askAll(peers []*labrpc.ClientEnd) <-chan Status {
 // findLeader returns a leader as soon as a majority has reported its term, or else a zero
 // Status. It also returns the answers so far.
 func findLeader(peers []*labrpc.ClientEnd) (leader Status, answers []Status) {
-	statuses := askAll(peers)
+	statuses := askAll(peers, "Monitor.Status", struct{}{})
 	serversInTerm := make(map[int]int)
 	for range peers {
 		status := <-statuses

@@ -50,8 +50,7 @@ func TestAMinorityIsNotAwaited(t *testing.T) {
 		frozen.IsCut = func() bool { select {} }
 	}
 
-	printStatus(peers)
-	setCut(peers, nil)
+	printReplies(peers, "Monitor.Cut", []int{})
 	if leader := awaitLeader(peers); leader != 3 {
 		t.Errorf("got the leader %d, want 3", leader)
 	}
