@@ -193,6 +193,7 @@ func TestRealWorld(t *testing.T) {
 		{"an old leader loses a write", testOldLeader},
 		{"a cut outlasts a restart", testCutAndRestart},
 		{"other lines stay commands", testOtherLines},
+		{"an unreadable input", testUnreadableInput},
 		{"a folder that can't be synced", testUnsyncableFolder},
 		{"a port in use", testPortInUse},
 		{"an address twice", testAddressTwice},
@@ -319,6 +320,19 @@ func testOtherLines(t *testing.T, program string) {
 	}
 	if strings.Contains(term.text(), "long long") {
 		t.Error("a part of the long line was applied")
+	}
+}
+
+func testUnreadableInput(t *testing.T, program string) {
+	writeOnly, err := os.OpenFile(filepath.Join(t.TempDir(), "input"), os.O_CREATE|os.O_WRONLY, 0o666)
+	must(t, err)
+	defer writeOnly.Close()
+
+	cmd := exec.CommandContext(t.Context(), program, "-addrs", strings.Join(freeAddrs(3), ","))
+	cmd.Dir, cmd.Stdin = t.TempDir(), writeOnly
+	output, err := cmd.CombinedOutput()
+	if !strings.Contains(string(output), "Cannot read the next line") {
+		t.Errorf("got the error %v, and no reason in the output:\n%s", err, output)
 	}
 }
 

@@ -83,6 +83,9 @@ func runConsole(c cluster, servers processes) {
 			await(done, peers, c.todo)
 		}
 	}
+	if err := input.Err(); err != nil {
+		fmt.Println("Cannot read the next line:", err)
+	}
 }
 
 // parseServers returns the servers with names such as "0" or "S0", or nil after a mistake.
