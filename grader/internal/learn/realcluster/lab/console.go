@@ -134,7 +134,7 @@ func runAt(c cluster, me int, line string) {
 		c.connect(slices.Repeat([]*labrpc.ClientEnd{peer}, len(c.addrs)))(line)
 		isOver.Store(true)
 	}()
-	for statusOf(peer).Term == before.Term {
+	for !isOver.Load() && statusOf(peer).Term == before.Term {
 		time.Sleep(pollInterval)
 	}
 	time.Sleep(time.Second) // an answer may be on its way

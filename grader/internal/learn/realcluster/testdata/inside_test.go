@@ -76,6 +76,27 @@ func awaitLeader(peers []*labrpc.ClientEnd) int {
 	}
 }
 
+// The leader's term never ends, so this test hangs if runAt goes on asking for it.
+func TestAnAnsweredLineIsNoLongerWatched(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+
+	received := make(chan string, 1)
+	connect := func([]*labrpc.ClientEnd) func(string) {
+		return func(line string) { received <- line }
+	}
+	c := cluster{service{connect: connect}, []string{listener.Addr().String()}}
+	go labrpc.Serve(listener, c.id(), monitor(0, steady{term: 1, isLeader: true}))
+
+	runAt(c, 0, "hello")
+	if line := <-received; line != "hello" {
+		t.Errorf("the service got %q, want hello", line)
+	}
+}
+
 // electing is a Raft that wins its election just after the first call of GetState.
 type electing struct {
 	raftapi.Raft
