@@ -182,12 +182,13 @@ const hasLeader = "There is a leader."
 func describeState(peers []*labrpc.ClientEnd) string {
 	leader, answers := findLeader(peers)
 	switch {
-	case leader.IsLeader:
-		return hasLeader
 	case len(answers) <= len(peers)/2:
 		return fmt.Sprintf("Raft needs a majority, but only %d of %d servers answered.", len(answers), len(peers))
 	case len(answers[0].Cut) > 0:
-		return `No majority has a leader, and the network is cut. Type "heal".`
+		// The console reaches all servers, so even the leader that it finds may be in a minority.
+		return `The network is cut. If no majority is connected, type "heal".`
+	case leader.IsLeader:
+		return hasLeader
 	case len(peers) == 1:
 		return "No server leads. A single server must count its vote without any reply."
 	}

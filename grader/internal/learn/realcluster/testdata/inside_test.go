@@ -67,6 +67,24 @@ func TestTheMajoritysLeaderIsFound(t *testing.T) {
 	}
 }
 
+// With PreVote, the followers that are cut off stay in the term of the leader, which can't commit anything.
+func TestACutIsNoSignOfUnfinishedCode(t *testing.T) {
+	var peers []*labrpc.ClientEnd
+	for me := range 3 {
+		m := monitor(me, steady{term: 1, isLeader: me == 0})
+		m.Cut([]int{1, 2}, new(Status))
+		peers = append(peers, serve(t, m))
+	}
+
+	state := describeState(peers)
+	for strings.HasPrefix(state, "Raft needs a majority") { // a busy machine has delayed the answers
+		state = describeState(peers)
+	}
+	if !strings.Contains(state, "heal") {
+		t.Errorf("got %q, want the advice to heal the network", state)
+	}
+}
+
 // awaitLeader asks again if a busy machine has delayed the answers.
 func awaitLeader(peers []*labrpc.ClientEnd) int {
 	for {
