@@ -7,9 +7,12 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/courselabs"
+	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/labs"
 	"github.com/raftlab/raftlab/labs/kit"
@@ -57,7 +60,7 @@ func (c *Commands) planLab(dir string, existing map[string]string) (*labAddition
 
 // moveNamesake returns new paths for the files in dir's package pkg, which a new lab needs for its code. That succeeds
 // only if they belong to another lab: the lock of kvlock moves to kvsrv/lock, where MIT's course has it, and where the
-// grader finds it too.
+// grader finds it too. A package that other code imports isn't moved.
 func moveNamesake(dir, pkg string, existing map[string]string) (map[string]string, error) {
 	builtins, err := courselabs.Builtins()
 	if err != nil {
@@ -71,10 +74,18 @@ func moveNamesake(dir, pkg string, existing map[string]string) (map[string]strin
 			"这个实验要使用文件夹 %s，但你的同名文件夹里没有实验要求的函数。请把它改名，然后重试", pkg)
 	}
 
+	parent := builtins[i].Code.Packages[1]
 	moved := make(map[string]string)
-	for name := range existing {
+	for _, name := range slices.Sorted(maps.Keys(existing)) {
+		if strings.Contains(existing[name], strconv.Quote(path.Join(realcluster.Module, pkg))) {
+			// After a move, this import would refer to the new lab's package.
+			return nil, i18n.Errorf("the lab needs the folder %s, but %s imports your package there. "+
+				"Move that package to %s, update the import, and try again",
+				"这个实验要使用文件夹 %s，但 %s 导入了你放在那里的包。请把这个包移到 %s，修改导入路径，然后重试",
+				pkg, name, path.Join(parent, pkg))
+		}
 		if path.Dir(name) == pkg {
-			moved[name] = path.Join(builtins[i].Code.Packages[1], name)
+			moved[name] = path.Join(parent, name)
 		}
 	}
 	return moved, nil
