@@ -41,7 +41,8 @@ your Raft already: then --lab adds that lab, and keeps your code. From then on, 
 tests the last of these labs that the folder has.
 
 In the folder, "go run ." runs your Raft as a real cluster. See its README. If that
-program is missing or outdated, grade init writes it.
+program is missing, grade init adds it. It also updates an earlier release's program,
+unless you have changed that.
 
 For MIT's course, --lab kvlock writes a skeleton of lab 2 into an empty folder.
 
@@ -61,7 +62,7 @@ go vet 不联网也不会报错。
 会添加该实验，你的代码保持不变。此后 grade 测试的是文件夹里顺序最靠后的实验。
 
 在文件夹里，“go run .” 会把你的 Raft 作为真正的集群运行，详见其中的 README。如果这个
-程序缺失或已经过时，grade init 会补上。
+程序缺失，grade init 会补上。旧版本的程序只要你没有修改过，也会被更新。
 
 对于 MIT 的课程，--lab kvlock 会在空文件夹里生成实验 2 的代码骨架。
 

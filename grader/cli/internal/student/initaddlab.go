@@ -70,8 +70,10 @@ func moveNamesake(dir, pkg string, existing map[string]string) (map[string]strin
 		return b.Code.Packages[0] == pkg && b.Code.Begun(nil, dir)
 	})
 	if i < 0 {
-		return nil, i18n.Errorf("the lab needs the folder %s, but yours lacks the lab's functions. Rename it, and try again",
-			"这个实验要使用文件夹 %s，但你的同名文件夹里没有实验要求的函数。请把它改名，然后重试", pkg)
+		return nil, i18n.Errorf("the lab needs the folder %s, but yours lacks the functions that the tests call. "+
+			"If it is your code for this lab, declare them as the handout does. Otherwise, rename the folder, and try again",
+			"这个实验要使用文件夹 %s，但你的同名文件夹里没有测试要调用的函数。"+
+				"如果它就是你为这个实验写的代码，请按实验说明声明这些函数。否则请把文件夹改名，然后重试", pkg)
 	}
 
 	parent := builtins[i].Code.Packages[1]
