@@ -181,14 +181,14 @@ const hasLeader = "There is a leader."
 // describeState returns hasLeader, or the reason why the cluster can't commit anything.
 func describeState(peers []*labrpc.ClientEnd) string {
 	leader, answers := findLeader(peers)
+	connected := len(peers) - len(leader.Cut)
 	switch {
+	case leader.IsLeader && connected > len(peers)/2:
+		return hasLeader
 	case len(answers) <= len(peers)/2:
 		return fmt.Sprintf("Raft needs a majority, but only %d of %d servers answered.", len(answers), len(peers))
 	case len(answers[0].Cut) > 0:
-		// The console reaches all servers, so even the leader that it finds may be in a minority.
-		return `The network is cut. If no majority is connected, type "heal".`
-	case leader.IsLeader:
-		return hasLeader
+		return `No majority has a leader, and the network is cut. Type "heal".`
 	case len(peers) == 1:
 		return "No server leads. A single server must count its vote without any reply."
 	}
