@@ -50,8 +50,7 @@ func TestAMinorityIsNotAwaited(t *testing.T) {
 		frozen.IsCut = func() bool { select {} }
 	}
 
-	printStatus(peers)
-	setCut(peers, nil)
+	printReplies(peers, "Monitor.Cut", []int{})
 	if leader := awaitLeader(peers); leader != 3 {
 		t.Errorf("got the leader %d, want 3", leader)
 	}
@@ -68,12 +67,51 @@ func TestTheMajoritysLeaderIsFound(t *testing.T) {
 	}
 }
 
+// With PreVote, the followers that are cut off stay in the term of the leader, which can't commit anything.
+func TestACutIsNoSignOfUnfinishedCode(t *testing.T) {
+	var peers []*labrpc.ClientEnd
+	for me := range 3 {
+		m := monitor(me, steady{term: 1, isLeader: me == 0})
+		m.Cut([]int{1, 2}, new(Status))
+		peers = append(peers, serve(t, m))
+	}
+
+	state := describeState(peers)
+	for strings.HasPrefix(state, "Raft needs a majority") { // a busy machine has delayed the answers
+		state = describeState(peers)
+	}
+	if !strings.Contains(state, "heal") {
+		t.Errorf("got %q, want the advice to heal the network", state)
+	}
+}
+
 // awaitLeader asks again if a busy machine has delayed the answers.
 func awaitLeader(peers []*labrpc.ClientEnd) int {
 	for {
 		if leader, _ := findLeader(peers); leader.IsLeader {
 			return leader.Server
 		}
+	}
+}
+
+// The leader's term never ends, so this test hangs if runAt goes on asking for it.
+func TestAnAnsweredLineIsNoLongerWatched(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+
+	received := make(chan string, 1)
+	connect := func([]*labrpc.ClientEnd) func(string) {
+		return func(line string) { received <- line }
+	}
+	c := cluster{service{connect: connect}, []string{listener.Addr().String()}}
+	go labrpc.Serve(listener, c.id(), monitor(0, steady{term: 1, isLeader: true}))
+
+	runAt(c, 0, "hello")
+	if line := <-received; line != "hello" {
+		t.Errorf("the service got %q, want hello", line)
 	}
 }
 
