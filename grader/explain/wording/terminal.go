@@ -73,6 +73,10 @@ func isOpeningPunctuation(r rune) bool { return strings.ContainsRune("（《「�
 // Sanitize makes untrusted text safe to print by escaping invalid bytes and control characters. The result can't move
 // the cursor, change colors, or reverse the writing direction.
 func Sanitize(s string) string {
+	if isPrintableASCII(s) { // as are most of the megabytes in the log of a run
+		return s
+	}
+
 	var b strings.Builder
 	for i := 0; i < len(s); {
 		r, n := utf8.DecodeRuneInString(s[i:])
@@ -95,4 +99,13 @@ func Sanitize(s string) string {
 		i += n
 	}
 	return b.String()
+}
+
+func isPrintableASCII(s string) bool {
+	for i := range len(s) {
+		if s[i] < ' ' || s[i] > '~' {
+			return false
+		}
+	}
+	return true
 }
