@@ -53,8 +53,8 @@ func (c *Commands) askForProperty(k *clinic.Case, study *casestudy.Study, input 
 
 	// A terminal has no player in which to watch the run.
 	c.printParagraph(c.Tr("The run ends like this: %v", "这次运行的结局：%v", study.Ending))
-	c.printParagraph(c.Tr("To see the whole run as a log, answer any question with l.",
-		"要查看整次运行的日志，可以在任何问题下输入 l。"))
+	c.printParagraph(c.Tr("To see the whole run as a log, type \"log\" at any question.",
+		"要查看整次运行的日志，可以在任何问题下输入 log。"))
 	c.printNumbered(c.Tr("Which property breaks?", "哪条性质被破坏了？"), meanings)
 	right := slices.Index(names, k.Property)
 	for {
@@ -126,7 +126,7 @@ func (c *Commands) printEvent(e casestudy.Event) {
 func (c *Commands) promptInCase(k *clinic.Case, input *bufio.Scanner, question, solution string) (string, error) {
 	for {
 		answer := c.prompt(input, question, solution)
-		if answer != "l" && answer != "log" {
+		if answer != "log" {
 			return answer, nil
 		}
 		if err := c.showCaseLog(c.Stdout, k); err != nil {
