@@ -203,6 +203,10 @@ type instance interface {
 	exitCode() int64
 	stackPointer() uint32
 
+	// unreadOutput returns, during a probe, the number of printed bytes that the process has not received yet. The
+	// JavaScript engine passes them on only at the end of a step.
+	unreadOutput() uint64
+
 	// checkpoint saves the state of the program between two steps. It returns a function that restores the state, or
 	// nil if saving failed.
 	checkpoint() (undo func())

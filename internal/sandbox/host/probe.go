@@ -27,7 +27,7 @@ type Probed interface {
 	SetProbe(Probe)
 	// StackPointer returns the program's current Go stack pointer. It may be called only from the callback.
 	StackPointer() uint32
-	// Printed returns the number of bytes that the program has printed so far.
+	// Printed returns the number of bytes that the program has printed so far. It may be called only from the callback.
 	Printed() uint64
 }
 
@@ -40,7 +40,7 @@ const MaxProbes = 1 << 21
 func (s *server) StackPointer() uint32 { return s.instance.stackPointer() }
 
 // Printed implements Probed.
-func (s *server) Printed() uint64 { return s.process.printedBytes }
+func (s *server) Printed() uint64 { return s.process.printedBytes + s.instance.unreadOutput() }
 
 // SetProbe implements Probed.
 func (s *server) SetProbe(p Probe) { s.process.probe = p }

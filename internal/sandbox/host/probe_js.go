@@ -3,7 +3,7 @@
 package host
 
 // This file connects probes, the calls to the host that package instrument inserts, to the JavaScript engine.
-// engine_js.mjs calls jsProbe at each probe, and implements the two imported functions.
+// engine_js.mjs calls jsProbe at each probe, and implements the imported functions.
 
 import (
 	"slices"
@@ -18,6 +18,11 @@ func enginePeek(inst int32, address, n uint32, to unsafe.Pointer) int32
 func engineStack(inst int32) uint32
 
 func (in *jsInstance) stackPointer() uint32 { return engineStack(in.id) }
+
+//go:wasmimport raftlab_engine unread
+func engineUnread(inst int32) uint32
+
+func (in *jsInstance) unreadOutput() uint64 { return uint64(engineUnread(in.id)) }
 
 // running is the instance that is currently executing. jsProbe needs a global variable, because an exported function
 // has no receiver. This is safe, because JavaScript has only one thread.

@@ -17,6 +17,7 @@ func (f *fakeInstance) fuel() int64             { return f.left }
 func (f *fakeInstance) setFuel(n int64)         { f.left = n }
 func (f *fakeInstance) exitCode() int64         { return 0 }
 func (f *fakeInstance) stackPointer() uint32    { return 0 }
+func (f *fakeInstance) unreadOutput() uint64    { return 0 }
 func (*fakeInstance) checkpoint() func()        { return nil }
 func (f *fakeInstance) close()                  {}
 
