@@ -23,6 +23,8 @@ type change struct {
 	name, value string    // the value is "" unless it is a single one
 	text        i18n.Text // such as "currentTerm=3"
 	meaning     meaning
+	// digest is a hash of a service's new values. It tells changes apart whose texts omit the part that differs.
+	digest uint64
 	// isIncrement is set if a counter grows by 1: the term in each election, or a number in each request of a client.
 	isIncrement bool
 	// isInitial is set for a value with which a server starts.

@@ -118,7 +118,7 @@ const replicaDelay = 200 * sim.Millisecond
 // server that goes its own way then stands out. No change moves past one of the test's faults.
 func joinReplicas(entries []entry) []entry {
 	kept := entries[:0]
-	originals := map[string][]int{} // the indexes in `kept` of the recent changes, by text and line
+	originals := map[string][]int{} // the indexes in `kept` of the recent changes, by value and line
 	for _, e := range entries {
 		if e.Kind == Fault {
 			clear(originals)
@@ -128,9 +128,11 @@ func joinReplicas(entries []entry) []entry {
 			continue
 		}
 
-		key := fmt.Sprint(e.Text.En, e.File, e.Lines)
+		key := fmt.Sprint(e.changes[0].digest, e.File, e.Lines)
 		recent := slices.DeleteFunc(originals[key], func(i int) bool { return e.Time-kept[i].Time > replicaDelay })
-		i := slices.IndexFunc(recent, func(i int) bool { return kept[i].Node != e.Node && !slices.Contains(kept[i].Others, e.Node) })
+		i := slices.IndexFunc(recent, func(i int) bool {
+			return kept[i].Node != e.Node && !slices.Contains(kept[i].Others, e.Node)
+		})
 		if i >= 0 && !e.IsMarked {
 			original := &kept[recent[i]]
 			original.Others = append(original.Others, e.Node)

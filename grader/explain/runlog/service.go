@@ -3,6 +3,8 @@ package runlog
 // This file finds the changes of a service's state, and the lines from which its clients send their requests.
 
 import (
+	"fmt"
+	"hash/fnv"
 	"regexp"
 	"slices"
 	"strconv"
@@ -42,11 +44,35 @@ func (c *traceReader) readService() {
 			for n < len(list) && c.statementOf(s, list[n]).At() == by.At() {
 				n++
 			}
-			what := change{name: list[0].path.String(), text: c.describeDifferences(list[:n]), isInitial: s.Boot}
+			what := c.changeOf(list[:n])
+			what.isInitial = s.Boot
 			c.add(s.At, s.Printed, what, by)
 			list = list[n:]
 		}
 	}
+}
+
+// changeOf returns the change for the differences of one statement.
+func (c *traceReader) changeOf(list []difference) change {
+	what := change{name: list[0].path.String(), text: c.describeDifferences(list)}
+	for _, d := range list {
+		what.digest += digestOf(d.path.String(), d.after)
+	}
+	return what
+}
+
+// digestOf hashes a named value. It adds up the hashes of the parts, because a map's entries are in no particular order.
+func digestOf(name string, v *exectrace.Value) uint64 {
+	h := fnv.New64a()
+	fmt.Fprint(h, name)
+	if v != nil {
+		var parts uint64
+		for _, p := range v.Parts {
+			parts += digestOf(p.Step.Name, p.Value)
+		}
+		fmt.Fprintln(h, "=", v.Number, v.Text, parts)
+	}
+	return h.Sum64()
 }
 
 // differences compares a state with the previous one. An entry that a map or a list gains or loses is one difference.
