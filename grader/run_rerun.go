@@ -11,6 +11,8 @@ import (
 type Rerun struct {
 	Test *script.Test
 	Run  *RunResult
+	// NeedsWholeRun raises the default work limit to the fuel that Run used, because a course may have allowed more.
+	NeedsWholeRun bool
 
 	// Wrap, if not nil, returns the factory to use instead of `servers`. `fuel` returns their work so far.
 	Wrap func(servers sim.Factory, fuel func() int64) sim.Factory
@@ -26,7 +28,11 @@ type Rerun struct {
 // Rerun performs r, and returns the fuel that the servers used.
 func (p *Program) Rerun(ctx context.Context, r Rerun) int64 {
 	t, run := r.Test, r.Run
-	factory, fuel := p.start(ctx, Run{t.Part.Name, t.Name, run.Seed}, defaultRunFuel(t))
+	limit := defaultRunFuel(t)
+	if r.NeedsWholeRun {
+		limit = max(limit, int64(run.Fuel)+1)
+	}
+	factory, fuel := p.start(ctx, Run{t.Part.Name, t.Name, run.Seed}, limit)
 	if r.Wrap != nil {
 		factory = r.Wrap(factory, fuel)
 	}

@@ -29,7 +29,8 @@ func (r *repetition) watch(ctx context.Context) *collector {
 	c := newCollector(r.test.Servers, r.test.Clients, timeline.MessagesOf(r.program))
 	c.end, c.firstStudentLine = r.end, r.program.FirstStudentLine
 	r.program.Rerun(ctx, grader.Rerun{
-		Test: r.test, Run: r.run, Watch: c.watch, Overflow: c.addOutput, Done: func() bool { return c.hasEnded },
+		Test: r.test, Run: r.run, NeedsWholeRun: true,
+		Watch: c.watch, Overflow: c.addOutput, Done: func() bool { return c.hasEnded },
 		Wrap: func(servers sim.Factory, _ func() int64) sim.Factory { return host.WithWholeOutput(servers) },
 	})
 	c.finish()
