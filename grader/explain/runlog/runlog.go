@@ -13,6 +13,7 @@ package runlog
 
 import (
 	"context"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -121,7 +122,13 @@ func New(ctx context.Context, p *grader.Program, t *grader.TestResult, run *grad
 	}
 
 	seen := r.watch(ctx)
-	traced := r.readTraces(ctx, seen.subject, o.Verbose)
+	traced := new(traceReader)
+	if p.Lab().HasUnitTests(t.Part) {
+		// The other rows would show how the test sets the variables and calls a method, which is no behavior of Raft.
+		seen.entries = slices.DeleteFunc(seen.entries, func(e entry) bool { return e.Kind != Output })
+	} else {
+		traced = r.readTraces(ctx, seen.subject, o.Verbose)
+	}
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
