@@ -20,6 +20,11 @@ import (
 func (c *traceReader) readRaft(showsAll bool) {
 	t := c.trace
 	core := roles.GuessCore(t)
+	if core.Term == "" && !showsAll { // every Raft has a term, so this program has unusual names
+		c.addNote(-1, 0, i18n.New("the log omits the variables whose names it doesn't know; -v shows them",
+			"日志省略了名字无法识别的变量，-v 可以显示它们"))
+	}
+
 	shown := []exectrace.Variable{core.Term, core.Role, core.Vote, core.Log, core.Commit, core.Base}
 	for server := range t.Servers {
 		boots := c.bootsOf(server)
