@@ -152,7 +152,11 @@ func (r *Report) logFileNames(log *runlog.Log) map[string]string {
 	return names
 }
 
+// joinLineNumbers lists the line of each change in a row, or just one line if they share it, as in a loop.
 func joinLineNumbers(lines []int) string {
+	if distinct := slices.Compact(slices.Clone(lines)); len(distinct) == 1 {
+		lines = distinct
+	}
 	texts := make([]string, len(lines))
 	for i, n := range lines {
 		texts[i] = strconv.Itoa(n)
