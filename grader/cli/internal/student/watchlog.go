@@ -21,6 +21,7 @@ func (c *Commands) logKey() string { return c.Tr("l log", "l 日志") }
 func (s *watchSession) runOnScreen() (*grader.TestResult, *grader.RunResult) {
 	_, isLab := s.subject.(*labWatch)
 	switch found, failed := s.last.find, s.last.testToFix(); {
+	case s.last.subject != s.subject, s.last.hadEmptyMethods: // the page doesn't show the last result
 	case failed != nil && repair.CanRepeat(failed):
 		return chooseRun(explain.Alone(failed))
 	case found != nil: // a data race
@@ -48,28 +49,53 @@ func (s *watchSession) toggleLog(ctx context.Context) error {
 		return nil
 	}
 
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	s.cancelLog.Store(&cancel)
+
+	// A long run takes several seconds.
+	c := s.c
+	s.screen.Show(screen.Page{Head: c.Tr("Preparing the log", "正在生成日志"), Keys: c.Tr("q quit", "q 退出")}, screen.Start)
+	var err error
+	s.log, err = s.logPage(ctx, t, run)
+	s.redraw(screen.Start)
+	if ctx.Err() != nil {
+		return nil
+	}
+	return err
+}
+
+// cancelLogAndLock locks s.mu for a save or a new result, which must not wait for the log of an older result.
+func (s *watchSession) cancelLogAndLock() {
+	cancel := s.cancelLog.Load()
+	if cancel != nil {
+		(*cancel)()
+	}
+	s.mu.Lock()
+}
+
+// logPage returns the page with the log of a run of the last result. The caller must hold s.mu.
+func (s *watchSession) logPage(ctx context.Context, t *grader.TestResult, run *grader.RunResult) (*screen.Page, error) {
 	program, err := s.last.shownProgram()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	log, err := runlog.New(ctx, program, t, run, s.g.logOptions(s.f.show))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var rows strings.Builder
 	if err := report.New(&rows, s.options()).Log(log); err != nil {
-		return err
+		return nil, err
 	}
 
 	c := s.c
 	head, body, _ := strings.Cut(rows.String(), "\n") // the heading stays on the screen
-	s.log = &screen.Page{
+	return &screen.Page{
 		Head: head, Body: body, Keys: c.Tr("l back   g start   G end   q quit", "l 返回   g 开头   G 末尾   q 退出"),
 		More: c.Tr("Space more", "空格 更多"),
 
 		FromEnd: run.Status == grader.Failed, // the log ends with the failure
 		Earlier: c.Tr("k scroll up", "k 向上滚动"),
-	}
-	s.redraw(screen.Start)
-	return nil
+	}, nil
 }

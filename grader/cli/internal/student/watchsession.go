@@ -31,6 +31,9 @@ type watchSession struct {
 	screen         *screen.Screen // nil without a terminal
 	advances       atomic.Uint64  // how often the student moved to another part or exercise
 
+	// cancelLog stops the key l from preparing a log, for which it holds mu. It is nil until the key is first pressed.
+	cancelLog atomic.Pointer[context.CancelFunc]
+
 	mu      sync.Mutex // guards the fields below, which handleKey also uses
 	g       *grading
 	f       *gradeFlags
@@ -255,7 +258,7 @@ func (s *watchSession) writeExtras(ctx context.Context, r watchResult, res *grad
 
 // show makes r the last result and displays it.
 func (s *watchSession) show(r watchResult) {
-	s.mu.Lock()
+	s.cancelLogAndLock()
 	defer s.mu.Unlock()
 
 	c := s.c
@@ -274,7 +277,7 @@ func (s *watchSession) show(r watchResult) {
 
 // showCause displays a failure from the grading in progress instead of the outdated report.
 func (s *watchSession) showCause(t *grader.TestResult) {
-	s.mu.Lock()
+	s.cancelLogAndLock()
 	defer s.mu.Unlock()
 	s.firstCause = t
 	s.log = nil
@@ -284,7 +287,7 @@ func (s *watchSession) showCause(t *grader.TestResult) {
 // forgetPass removes a passing result from the screen, because it says nothing about code that has changed since. A
 // failure or a find stays until the next result, because the student may still be reading it.
 func (s *watchSession) forgetPass() {
-	s.mu.Lock()
+	s.cancelLogAndLock()
 	defer s.mu.Unlock()
 	s.finds.isCurrent = false
 	if s.last.hasPassed() {
