@@ -1,7 +1,7 @@
 package runlog
 
-// This file joins related rows. A candidate's new term, role and vote share a row, because they are of one step, in which
-// a server handles one event. And the replicas of a service share the row of a change that they all make.
+// This file joins related rows. A candidate's new term, role and vote share a row, because they are of one step,
+// in which a server handles one event. And the replicas of a service share the row of a change that they all make.
 
 import (
 	"fmt"

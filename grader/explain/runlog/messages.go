@@ -39,7 +39,8 @@ func (c *collector) watchMessage(r *sim.Record) {
 	if r.Kind == sim.RecSend {
 		e.message = &message{
 			time: r.T, from: check.ShortName(r.Node, c.servers), to: check.ShortName(r.Peer, c.servers),
-			method: r.Name, body: r.Data, decoder: c.decoder, isReply: exectrace.IsReply(r), isToClient: r.Peer >= c.servers,
+			method: r.Name, body: r.Data, decoder: c.decoder,
+			isReply: exectrace.IsReply(r), isToClient: r.Peer >= c.servers,
 		}
 		c.sent[r.ID] = e.message
 		c.entries = append(c.entries, e)
@@ -80,7 +81,9 @@ func (c *collector) messageFilter(verbose bool) func(*entry) bool {
 }
 
 // selectMessages words the messages that the log shows. It removes the others, and returns the requests among them.
-func selectMessages(entries []entry, shows func(*entry) bool, senders map[int]sourceLine) (kept []entry, hidden []*message) {
+func selectMessages(
+	entries []entry, shows func(*entry) bool, senders map[int]sourceLine,
+) (kept []entry, hidden []*message) {
 	kept = entries[:0]
 	latest := map[[2]string][]change{} // the fields of the latest request, by sender and method
 	for _, e := range entries {

@@ -5,7 +5,8 @@
 // [New] repeats the run twice. A plain run yields the simulator's records and the output (events.go, network.go,
 // messages.go and output.go). A run with an execution trace yields the changes of the variables, with their lines
 // (changes.go, raft.go and service.go). The number of a simulator record orders the rows of both. The list is then made
-// readable: related rows are joined (join.go), the evidence of a failure is marked (failure.go), and repetitions are collapsed (collapse.go).
+// readable: related rows are joined (join.go), the evidence of a failure is marked (failure.go), and repetitions are
+// collapsed (collapse.go).
 //
 // A row states only what happened, in the student's own names for the variables. So it stays true even if the guess
 // about a variable's meaning is wrong.
@@ -149,7 +150,8 @@ func New(ctx context.Context, p *grader.Program, t *grader.TestResult, run *grad
 		entries = addQuietPeriods(collapse(entries), hidden, seen.now)
 	}
 	if run.Status == grader.Passed {
-		entries = append(entries, entry{Row: Row{Kind: Note, Time: seen.now, Node: -1, Text: i18n.New("the test passes", "测试通过")}})
+		passes := Row{Kind: Note, Time: seen.now, Node: -1, Text: i18n.New("the test passes", "测试通过")}
+		entries = append(entries, entry{Row: passes})
 	}
 
 	log := &Log{Test: t.Part + "/" + t.Name, Seed: run.Seed, Servers: test.Servers, Rows: make([]Row, len(entries))}

@@ -155,7 +155,8 @@ func (s searchStatus) ended(progress searchProgress) string {
 
 	for method, command := range [...]string{byRaces: "grade race", bySeeds: "grade soak", byHunt: "grade hunt"} {
 		if progress.hasFailed(searchMethod(method)) {
-			return text + c.Tr(" One check ended with an error. To see it: %s", "有一项检查因出错而中止，原因请运行：%s", g.withFlags(command))
+			return text + c.Tr(" One check ended with an error. To see it: %s", "有一项检查因出错而中止，原因请运行：%s",
+				g.withFlags(command))
 		}
 	}
 	isPartial := !s.plan.hunts && (g.spec.Match != nil || len(g.spec.Parts) > 0)

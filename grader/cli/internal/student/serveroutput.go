@@ -81,7 +81,9 @@ func (g *grading) logOptions(show report.Options) runlog.Options {
 }
 
 // showOutput writes the log or the output of the run that runToInspect chooses.
-func (c *Commands) showOutput(ctx context.Context, f *printsFlag, p *grader.Program, res *grader.Result, o runlog.Options) error {
+func (c *Commands) showOutput(
+	ctx context.Context, f *printsFlag, p *grader.Program, res *grader.Result, o runlog.Options,
+) error {
 	t, run := runToInspect(res)
 	if run == nil {
 		return session.NoVerdict(grader.ErrNoTests)
@@ -104,13 +106,16 @@ func (c *Commands) showOutput(ctx context.Context, f *printsFlag, p *grader.Prog
 }
 
 // copyOutput writes what the servers and clients print in a run, unchanged.
-func (c *Commands) copyOutput(ctx context.Context, w io.Writer, p *grader.Program, t *grader.TestResult, run *grader.RunResult) error {
+func (c *Commands) copyOutput(
+	ctx context.Context, w io.Writer, p *grader.Program, t *grader.TestResult, run *grader.RunResult,
+) error {
 	name := session.Printable(t.Part + "/" + t.Name)
 	if run.Output == 0 {
 		c.Note("\nYour code prints nothing in %s, seed %d.\n", "\n你的代码在 %s（种子 %d）中没有输出。\n", name, run.Seed)
 		fmt.Fprint(c.Stderr, session.Fit(c.Stderr, c.Tr(
-			"--prints=log shows the run without any prints. Or turn your logging on in the servers' own code, because grade "+
-				"runs no _test.go file. Print to standard output or standard error, and not to a file.\n",
+			"--prints=log shows the run without any prints. Or turn your logging on in the servers' own code, "+
+				"because grade runs no _test.go file. "+
+				"Print to standard output or standard error, and not to a file.\n",
 			"--prints=log 不需要任何输出就能显示这次运行。也可以在服务器自己的代码里打开日志，因为 grade 不运行 _test.go 文件。"+
 				"请打印到标准输出或标准错误，不要写入文件。\n")))
 		return nil
