@@ -84,6 +84,8 @@ func (r *repetition) readTraces(ctx context.Context, about subject, verbose bool
 		c.read(ctx, r, tracer.Raft, func() {
 			if verbose {
 				c.readSenders()
+			} else {
+				c.noteUnknownNames()
 			}
 			c.readRaft(verbose && about == aboutRaft)
 		})

@@ -20,11 +20,6 @@ import (
 func (c *traceReader) readRaft(showsAll bool) {
 	t := c.trace
 	core := roles.GuessCore(t)
-	if core.Term == "" && !showsAll { // every Raft has a term, so this program has unusual names
-		c.addNote(-1, 0, i18n.New("the log omits the variables whose names it doesn't know; -v shows them",
-			"日志省略了名字无法识别的变量，-v 可以显示它们"))
-	}
-
 	shown := []exectrace.Variable{core.Term, core.Role, core.Vote, core.Log, core.Commit, core.Base}
 	for server := range t.Servers {
 		boots := c.bootsOf(server)
@@ -34,6 +29,14 @@ func (c *traceReader) readRaft(showsAll bool) {
 				c.readVariable(server, v, core, boots)
 			}
 		}
+	}
+}
+
+// noteUnknownNames adds a note if no variable is named like the term. Every Raft has one, so the names are unusual.
+func (c *traceReader) noteUnknownNames() {
+	if roles.GuessCore(c.trace).Term == "" {
+		c.addNote(-1, 0, i18n.New("variables with unusual names are left out; -v shows them",
+			"省略了名字不常见的变量，-v 可以显示它们"))
 	}
 }
 

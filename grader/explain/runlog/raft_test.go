@@ -6,6 +6,14 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 )
 
+func TestALogSaysThatItKnowsNoVariable(t *testing.T) {
+	c := &traceReader{trace: &exectrace.Trace{Code: new(exectrace.Code)}}
+	c.noteUnknownNames()
+	if len(c.changes) != 1 || c.changes[0].Kind != Note {
+		t.Errorf("got %q, want one note", texts(c.changes))
+	}
+}
+
 func TestDescribeLog(t *testing.T) {
 	for _, c := range []struct {
 		before, after []int64
