@@ -32,6 +32,14 @@ func (c *traceReader) readRaft(showsAll bool) {
 	}
 }
 
+// noteUnknownNames adds a note if no variable is named like the term. Every Raft has one, so the names are unusual.
+func (c *traceReader) noteUnknownNames() {
+	if roles.GuessCore(c.trace).Term == "" {
+		c.addNote(-1, 0, i18n.New("variables with unusual names are left out; -v shows them",
+			"省略了名字不常见的变量，-v 可以显示它们"))
+	}
+}
+
 // bootsOf returns the positions at which a server starts.
 func (c *traceReader) bootsOf(server int) (boots []int) {
 	c.trace.First(0, func(r *sim.Record, at int) bool {
