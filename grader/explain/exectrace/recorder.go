@@ -23,6 +23,9 @@ type Recorder struct {
 	Log bool
 	// Only, if not nil, restricts the trace to the listed nodes and the messages sent to them.
 	Only []int
+	// Follows, if not nil, chooses the variables to trace from Trace.Variables, whenever a server starts. Reading the
+	// variables after each basic block is the main cost of a trace.
+	Follows func(*Trace) []Variable
 	// Stacks requests the stacks of all goroutines at the end of the trace. They are not collected if the cost limit
 	// is reached first.
 	Stacks bool
@@ -379,6 +382,13 @@ func (s *tracedServer) findCells(m memory, at uint64) {
 		s.r.trace.kinds[c.name] = c.kind
 		s.r.trace.optional[c.name] = c.optional
 		s.r.trace.isText[c.name] = c.isText
+	}
+
+	if s.r.Follows != nil {
+		followed := s.r.Follows(&s.r.trace)
+		s.cells = slices.DeleteFunc(s.cells, func(c *cell) bool { return !slices.Contains(followed, c.name) })
+	}
+	for _, c := range s.cells {
 		c.update(m, s.address)
 		s.markWrite(c)
 	}

@@ -5,7 +5,6 @@ package runlog
 import (
 	"cmp"
 	"context"
-	"go/ast"
 	"maps"
 	"math"
 	"slices"
@@ -66,10 +65,8 @@ func (r *repetition) readTraces(ctx context.Context, about subject, verbose bool
 	}
 
 	if about != aboutRaft {
-		c.read(ctx, r, tracer.Service, func() {
-			if verbose {
-				c.readSenders()
-			}
+		c.read(ctx, r, tracer.Service, nil, func() {
+			c.readSenders()
 			if about == aboutLock {
 				c.readLockCalls()
 			}
@@ -81,13 +78,10 @@ func (r *repetition) readTraces(ctx context.Context, about subject, verbose bool
 
 	hasRaft := slices.ContainsFunc(r.program.Sources(), tracer.IsRaft) && !r.program.Raft().IsReference()
 	if hasRaft && (about == aboutRaft || verbose) {
-		c.read(ctx, r, tracer.Raft, func() {
-			if verbose {
-				c.readSenders()
-			} else {
-				c.noteUnknownNames()
-			}
-			c.readRaft(verbose && about == aboutRaft)
+		choice := &variableChoice{showsAll: verbose && about == aboutRaft}
+		c.read(ctx, r, tracer.Raft, choice.choose, func() {
+			c.readSenders()
+			c.readRaft(choice)
 		})
 	}
 
@@ -97,10 +91,12 @@ func (r *repetition) readTraces(ctx context.Context, about subject, verbose bool
 }
 
 // read traces one layer of the program, and calls `find` for that trace. A note tells if changes are missing.
-func (c *traceReader) read(ctx context.Context, r *repetition, layer tracer.Layer, find func()) {
+func (c *traceReader) read(
+	ctx context.Context, r *repetition, layer tracer.Layer, follows func(*exectrace.Trace) []exectrace.Variable, find func(),
+) {
 	c.trace = nil
 	if t, err := tracer.New(ctx, r.program, layer); err == nil {
-		c.trace = t.Repeat(ctx, r.test, r.run, tracer.Extent{Until: r.end, Limit: tracer.WholeRunCost})
+		c.trace = t.Repeat(ctx, r.test, r.run, tracer.Extent{Until: r.end, Limit: tracer.WholeRunCost, Follows: follows})
 		t.Close()
 	}
 	if c.trace == nil {
@@ -133,29 +129,36 @@ func (c *traceReader) readSenders() {
 	}
 }
 
-// add adds the change at a position of the trace. `by` is the statement that made it, or nil if that isn't proven.
-func (c *traceReader) add(at int, printed uint64, what change, by *place.Place) {
+// add adds the change at a position of the trace. `by` is the position of the statement that made it, or -1.
+func (c *traceReader) add(at int, printed uint64, what change, by int) *entry {
 	e := entry{
 		Row:    Row{Kind: Change, Time: c.trace.Time(at), Node: int(c.trace.Marks[at].Server), Text: what.text},
 		record: c.trace.RecordBefore(at), printed: printed, changes: []change{what},
 	}
 
 	// The trace lists the changes of one basic block in the order of the fields, so order them by their statements.
-	if by != nil {
-		at, e.File, e.Lines = by.At(), by.Stored().File, []int{by.Stored().Line}
-		if call := c.callOfSetter(at); call != nil {
-			e.File, e.Lines[0] = c.trace.Position(call.Pos())
-		}
+	if by >= 0 {
+		at = by
+		c.setLine(&e, cmp.Or(c.callerOfSetter(by), c.trace.Statement(by)))
 	}
 	c.found[at] = append(c.found[at], e)
+	return &c.found[at][len(c.found[at])-1]
+}
+
+// setLine gives e the line of s, which may be nil.
+func (c *traceReader) setLine(e *entry, s *exectrace.Statement) {
+	if s != nil {
+		file, line := c.trace.Position(s.Node.Pos())
+		e.File, e.Lines = file, []int{line}
+	}
 }
 
 // maxSetterStatements is enough for an assignment between Lock and Unlock.
 const maxSetterStatements = 3
 
-// callOfSetter returns the call of the function that runs at a position, if that is a setter such as rf.setTerm(t). The
+// callerOfSetter returns the statement that called the function at a position, if that is a setter such as setTerm. The
 // setter's own line would be the same for every change. The result is nil for other functions.
-func (c *traceReader) callOfSetter(at int) *ast.CallExpr {
+func (c *traceReader) callerOfSetter(at int) *exectrace.Statement {
 	t := c.trace
 	setter := t.Statement(at).Function
 	isSimple := t.Statement(at).Parent == nil && len(setter.Body.List) <= maxSetterStatements
@@ -165,10 +168,10 @@ func (c *traceReader) callOfSetter(at int) *ast.CallExpr {
 
 	// The trace may lack an inlined call. So look only at the statement just before the setter, and never further back.
 	caller := t.Statement(t.LastInGoroutine(at, at, func(s *exectrace.Statement) bool { return s.Function != setter }))
-	if caller == nil {
+	if caller == nil || caller.Call(setter.Name.Name) == nil {
 		return nil
 	}
-	return caller.Call(setter.Name.Name)
+	return caller
 }
 
 func joinTexts(changes []change) i18n.Text {

@@ -94,6 +94,10 @@ func (c *collector) watch(r *sim.Record) {
 	case sim.RecBoot:
 		c.output.restart(r.Node)
 		c.addEvent(r)
+	case sim.RecFault:
+		c.output.dropTraceback(r)
+		c.addEvent(r)
+		c.entries[len(c.entries)-1].setPlace(c.firstStudentLine(string(r.Data)))
 	case sim.RecInvoke:
 		if r.Name == "acquire" {
 			c.subject = aboutLock
@@ -135,16 +139,21 @@ func (c *collector) addPause(r *sim.Record) {
 	if !isPause {
 		return
 	}
-	place := c.firstStudentLine(stack)
-	colon := strings.LastIndexByte(place, ':')
-	line, err := strconv.Atoi(place[colon+1:])
-	if err != nil {
-		return // the goroutine belongs to the kit
-	}
 
 	text := i18n.Sprintf("a goroutine is paused for up to %s", "一个 goroutine 被暂停，至多 %s", wording.Milliseconds(length))
-	row := Row{Kind: Fault, Time: r.T, Node: r.Node, Text: text, File: place[:colon], Lines: []int{line}}
-	c.entries = append(c.entries, entry{Row: row, record: c.records, source: r.Kind})
+	row := Row{Kind: Fault, Time: r.T, Node: r.Node, Text: text}
+	row.setPlace(c.firstStudentLine(stack))
+	if row.File != "" { // otherwise, the goroutine belongs to the kit
+		c.entries = append(c.entries, entry{Row: row, record: c.records, source: r.Kind})
+	}
+}
+
+// setPlace sets the row's line from a text such as "raft/raft.go:42", which may be empty.
+func (r *Row) setPlace(place string) {
+	colon := strings.LastIndexByte(place, ':')
+	if line, err := strconv.Atoi(place[colon+1:]); err == nil {
+		r.File, r.Lines = place[:colon], []int{line}
+	}
 }
 
 func kindOf(r *sim.Record) Kind {

@@ -32,6 +32,8 @@ type setting struct {
 	links []string // such as "S0→S1"; nil for all links
 }
 
+var heldBack = i18n.New("some messages are held back", "部分消息被暂时扣住")
+
 func newNetwork(servers, nodes int) network {
 	n := network{servers: servers, isCut: make([][]bool, nodes)}
 	for i := range n.isCut {
@@ -60,9 +62,12 @@ func (n *network) watch(r *sim.Record, number int) {
 		n.isCut[r.Node][r.Peer] = r.Kind == sim.RecCut
 		n.hasCuts = true
 	case r.Kind == sim.RecLink:
+		if r.Node < 0 && r.Peer < 0 { // this replaces the gathered settings before any message can notice them
+			n.settings = slices.DeleteFunc(n.settings, func(s setting) bool { return s.what != heldBack })
+		}
 		n.set(describeLink(sim.ParseLink(string(r.Data))), r.Node, r.Peer)
 	case r.Peer >= 0: // any other RecArm schedules a crash, which gets a row when it happens
-		n.set(i18n.New("some messages are held back", "部分消息被暂时扣住"), r.Node, r.Peer)
+		n.set(heldBack, r.Node, r.Peer)
 	}
 }
 
@@ -103,7 +108,7 @@ func (n *network) flush() (rows []entry) {
 }
 
 func describeLink(l sim.Link) i18n.Text {
-	if l.Cut {
+	if l.Cut || l.Loss >= 1 {
 		return i18n.New("all messages are lost", "所有消息都会丢失")
 	}
 	milliseconds := func(t sim.Time) string { return wording.Number(float64(t) / float64(sim.Millisecond)) }

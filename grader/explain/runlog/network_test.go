@@ -50,6 +50,7 @@ func TestAnActionOnTheNetworkHasOneRow(t *testing.T) {
 
 		"network: delays up to 26 ms, some up to 2200 ms, 10% lost": {setLink(-1, -1, sim.LongReordering)},
 		"network S0→* *→S0: delays up to 1 ms":                      {setLink(0, -1, sim.Reliable), setLink(-1, 0, sim.Reliable)},
+		"network: all messages are lost":                            {setLink(0, 1, sim.Reliable), setLink(-1, -1, sim.Link{Loss: 1})},
 		"network S0→S1: some messages are held back":                {{Kind: sim.RecArm, Node: 0, Peer: 1}},
 	} {
 		c := newCollector(3, 2, nil)

@@ -5,7 +5,9 @@ package runlog
 
 import (
 	"bytes"
+	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/timeline"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/limits"
@@ -72,6 +74,21 @@ func (o *output) trim() {
 		o.lines[0], o.lines = nil, o.lines[1:]
 		o.omitted++
 	}
+}
+
+// dropTraceback removes the stacks that Go's runtime has printed for the fault r, and keeps the message above them.
+// They are no output of the student's, and the report shows their useful part.
+func (o *output) dropTraceback(r *sim.Record) {
+	message := len(o.lines)
+	for i, l := range slices.Backward(o.lines) {
+		if l.node != r.Node || l.time != r.T {
+			break
+		}
+		if timeline.IsCrashMessage(l.text) {
+			message = i
+		}
+	}
+	o.lines = o.lines[:min(message+1, len(o.lines))]
 }
 
 // restart ends a node's last line, because a new program begins.

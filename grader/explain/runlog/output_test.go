@@ -68,3 +68,18 @@ func TestAChangeStandsBetweenThePrintsOfItsStep(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+func TestAPanicKeepsItsMessageAndLosesItsTraceback(t *testing.T) {
+	c := newCollector(1, 0, nil)
+	c.firstStudentLine = func(string) string { return "raft/raft.go:42" }
+	c.watch(printRecord(0, []byte("mine\npanic: 7\n\ngoroutine 1 [running]:\nmain.main()\n")))
+	c.watch(&sim.Record{Kind: sim.RecFault})
+	c.finish()
+
+	if diff := cmp.Diff([]string{"mine", "panic: 7", "the program ends"}, texts(c.entries)); diff != "" {
+		t.Fatalf("(-want +got):\n%s", diff)
+	}
+	if end := c.entries[2]; end.File != "raft/raft.go" || !slices.Equal(end.Lines, []int{42}) {
+		t.Errorf("the program ends at %s:%v, want raft/raft.go:42", end.File, end.Lines)
+	}
+}

@@ -16,27 +16,42 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// readRaft finds the changes of Raft's core variables, or of all that have a short value.
-func (c *traceReader) readRaft(showsAll bool) {
-	t := c.trace
-	core := roles.GuessCore(t)
-	shown := []exectrace.Variable{core.Term, core.Role, core.Vote, core.Log, core.Commit, core.Base}
-	for server := range t.Servers {
-		boots := c.bootsOf(server)
-		for _, v := range t.Variables {
-			isInEntries := v != core.Log && v.IsList() && v.List() == core.Log.List()
-			if slices.Contains(shown, v) || (showsAll && !isInEntries) {
-				c.readVariable(server, v, core, boots)
-			}
-		}
-	}
+// A variableChoice holds the variables that the log shows: Raft's core variables, or all that have a short value.
+type variableChoice struct {
+	showsAll bool
+	core     roles.Core
+	shown    []exectrace.Variable
+	seen     int // the number of variables from which they were chosen
 }
 
-// noteUnknownNames adds a note if no variable is named like the term. Every Raft has one, so the names are unusual.
-func (c *traceReader) noteUnknownNames() {
-	if roles.GuessCore(c.trace).Term == "" {
+// choose implements exectrace.Recorder.Follows.
+func (c *variableChoice) choose(t *exectrace.Trace) []exectrace.Variable {
+	if len(t.Variables) == c.seen {
+		return c.shown
+	}
+
+	core := roles.GuessCore(t)
+	c.core, c.seen = core, len(t.Variables)
+	c.shown = slices.DeleteFunc(slices.Clone(t.Variables), func(v exectrace.Variable) bool {
+		isCore := slices.Contains([]exectrace.Variable{core.Term, core.Role, core.Vote, core.Log, core.Commit, core.Base}, v)
+		isInEntries := v.IsList() && v.List() == core.Log.List()
+		return !isCore && (!c.showsAll || isInEntries)
+	})
+	return c.shown
+}
+
+// readRaft finds the changes of the chosen variables.
+func (c *traceReader) readRaft(choice *variableChoice) {
+	// Every Raft has a term, so the names are unusual if none is found.
+	if choice.core.Term == "" && !choice.showsAll {
 		c.addNote(-1, 0, i18n.New("variables with unusual names are left out; -v shows them",
 			"省略了名字不常见的变量，-v 可以显示它们"))
+	}
+	for server := range c.trace.Servers {
+		boots := c.bootsOf(server)
+		for _, v := range choice.shown {
+			c.readVariable(server, v, choice.core, boots)
+		}
 	}
 }
 
@@ -76,10 +91,45 @@ func (c *traceReader) readVariable(server int, v exectrace.Variable, core roles.
 		// Every server begins with the same values, but those after a restart show what it has restored.
 		isFirstStart := what.isInitial && starts == 1
 		if !what.text.IsZero() && !isFirstStart {
-			c.add(after.At, after.Printed, what, place.ChangesVariable(c.trace, after.At, v))
+			by := place.ChangesVariable(c.trace, after.At, v).At()
+			e := c.add(after.At, after.Printed, what, by)
+			if by < 0 && !what.isInitial {
+				c.setLine(e, c.unlistedAssignment(after.At, v))
+			}
 		}
 		before = after
 	}
+}
+
+// unlistedAssignment finds the statement behind a change of v if the trace lacks it or lists it too late, as it may a
+// simple store. It must then stand among the statements that ran around the change. The result is nil unless only one
+// assignment to v does.
+func (c *traceReader) unlistedAssignment(change int, v exectrace.Variable) (found *exectrace.Statement) {
+	ran := c.statementsAround(change)
+	for _, s := range c.trace.Statements {
+		ranAtOrBefore := func(r *exectrace.Statement) bool { return r.Function == s.Function && r.Node.Pos() <= s.Node.Pos() }
+		ranAtOrAfter := func(r *exectrace.Statement) bool { return r.Function == s.Function && r.Node.Pos() >= s.Node.Pos() }
+		if !slices.ContainsFunc(ran, ranAtOrBefore) || !slices.ContainsFunc(ran, ranAtOrAfter) || !s.SetsOwn(v.List()) {
+			continue
+		}
+		if found != nil {
+			return nil
+		}
+		found = s
+	}
+	return found
+}
+
+// statementsAround returns the few statements that the goroutine at a position runs just before and after it.
+func (c *traceReader) statementsAround(middle int) (list []*exectrace.Statement) {
+	const reach = 6 // marks in each direction
+	t := c.trace
+	for at := max(0, middle-reach); at < min(len(t.Marks), middle+reach); at++ {
+		if s := t.Statement(at); s != nil && t.Marks[at].Goroutine == t.Marks[middle].Goroutine {
+			list = append(list, s)
+		}
+	}
+	return list
 }
 
 // describeLog describes a change of the list that holds the term of each log entry, as in "len(log)=5 (-3, +2 of term

@@ -8,7 +8,7 @@ import (
 
 func TestALogSaysThatItKnowsNoVariable(t *testing.T) {
 	c := &traceReader{trace: &exectrace.Trace{Code: new(exectrace.Code)}}
-	c.noteUnknownNames()
+	c.readRaft(new(variableChoice))
 	if len(c.changes) != 1 || c.changes[0].Kind != Note {
 		t.Errorf("got %q, want one note", texts(c.changes))
 	}

@@ -46,7 +46,7 @@ func (c *traceReader) readService() {
 			}
 			what := c.changeOf(list[:n])
 			what.isInitial = s.Boot
-			c.add(s.At, s.Printed, what, by)
+			c.add(s.At, s.Printed, what, by.At())
 			list = list[n:]
 		}
 	}

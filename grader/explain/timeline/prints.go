@@ -35,15 +35,15 @@ func (w *lastWords) beginsAt(t sim.Time) bool { return w != nil && w.t == t }
 
 var crashPrefixes = [][]byte{[]byte("panic: "), []byte("fatal error: "), []byte("runtime: ")}
 
-// isCrashMessage reports whether Go's runtime can begin its message about a crash with this line.
-func isCrashMessage(line []byte) bool {
+// IsCrashMessage reports whether Go's runtime can begin its message about a crash with this line.
+func IsCrashMessage(line []byte) bool {
 	return slices.ContainsFunc(crashPrefixes, func(prefix []byte) bool { return bytes.HasPrefix(line, prefix) })
 }
 
 func (n *node) addOutput(t sim.Time, data []byte) {
 	before := 0
 	for line := range bytes.Lines(data) {
-		if isCrashMessage(line) && !n.lastWords.beginsAt(t) {
+		if IsCrashMessage(line) && !n.lastWords.beginsAt(t) {
 			n.addChunk(t, data[:before])
 			n.lastWords = &lastWords{t, slices.Clone(n.prints)}
 			n.addChunk(t, data[before:])
@@ -76,7 +76,7 @@ func (tl *Timeline) Prints(t sim.Time, server int, stack string) []grader.Print 
 	for i := range tl.nodes {
 		n := &tl.nodes[i]
 		prints := n.prints
-		if i == server && isCrashMessage([]byte(stack)) && n.lastWords.beginsAt(t) {
+		if i == server && IsCrashMessage([]byte(stack)) && n.lastWords.beginsAt(t) {
 			prints = n.lastWords.prints
 		}
 		all = append(all, linesOf(prints, i, t)...)

@@ -96,6 +96,8 @@ type Extent struct {
 	Only   []int    // IDs of the only nodes to trace; nil means no restriction
 	Stacks bool     // whether to collect the goroutines' stacks at the end
 	Stop   bool     // whether to end the run together with the trace
+
+	Follows func(*exectrace.Trace) []exectrace.Variable // as in an exectrace.Recorder
 }
 
 // record repeats a run with tracing enabled. It returns the execution trace, and a sim.Recorder that has counted and
@@ -111,6 +113,7 @@ func (t *Tracer) record(
 	rec.Log = t.Layer == Service
 	rec.Only = e.Only
 	rec.Stacks = e.Stacks
+	rec.Follows = e.Follows
 
 	records := sim.NewRecorder(false)
 	t.probed.Rerun(ctx, grader.Rerun{

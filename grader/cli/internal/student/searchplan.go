@@ -157,7 +157,8 @@ func (g *grading) planSearch(p *grader.Program, res *grader.Result) (plan search
 		firstSeed: max(g.spec.Seed, 1),
 		// The student has yet to fix the races in the report, and the detector would only find them again.
 		checksRaces: len(res.Races()) == 0,
-		hunts:       g.spec.Match == nil && coversHunt(p, res),
+		// A hunt has the default work limit, so it would accuse code that needs the course's higher one.
+		hunts: g.spec.Match == nil && g.spec.Fuel <= grader.DefaultFuel && coversHunt(p, res),
 	}
 	for _, part := range res.Parts {
 		for _, t := range part.Tests {
