@@ -96,13 +96,14 @@ func renderDetails(res *grader.Result) string {
 	return renderUnwrapped(report.Options{}, onlyFirstFailure(res))
 }
 
-func TestAReportSuggestsOneCommand(t *testing.T) {
+func TestAReportSuggestsOneCommandAndTheLog(t *testing.T) {
+	logLine := regexp.MustCompile(`Whole log: grade .*? --prints `)
 	for want, out := range map[string]string{
 		"More details: grade --run": renderUnwrapped(report.Options{}, withTests(1, 1)),
 		"Next: grade debug":         renderDetails(withTests(1, 2)),
 		"Next: grade debug --run":   renderDetails(withTests(0, 0)),
 	} {
-		if !strings.Contains(out, want) || strings.Count(out, "--seed ") != 1 {
+		if !strings.Contains(out, want) || strings.Count(logLine.ReplaceAllString(out, ""), "--seed ") != 1 {
 			t.Errorf("want only %q in:\n%s", want, out)
 		}
 	}
