@@ -49,10 +49,10 @@ func FinaleIn(lang string) Finale {
 			Title: tr("Run it for real", "让它真正跑起来"),
 			Text: tr("Start your Raft as three processes. Type a line, and all three apply it. "+
 				"Then cut the leader off (`cut 1` for S1), and write to it: `@1 hello` hangs. "+
-				"Type another line, and a new leader commits it. "+
+				"Wait for a new leader, and type another line: that one is committed. "+
 				"`status` shows two leaders. After `heal`, hello is lost.",
 				"把你的 Raft 启动为三个进程。输入一行字，三个进程都会应用它。然后隔离领导者（如果是 S1，就输入 `cut 1`），再向它写入："+
-					"`@1 hello` 会一直等待。再输入一行，新的领导者会提交它。"+
+					"`@1 hello` 会一直等待。等新的领导者出现后再输入一行，这一行会被提交。"+
 					"`status` 会显示两个领导者。输入 `heal` 之后，hello 就丢失了。"),
 		},
 		KeyValue: Offer{
