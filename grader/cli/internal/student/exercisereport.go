@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -120,9 +121,16 @@ func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
 		run = strings.Replace(run, "go ", "go -C "+folder+" ", 1)
 	}
 	files, _ := readLabFolder(os.DirFS(g.source.Dir)) // the build reports unreadable files
-	if has("main.go") && !realcluster.IsOutdated(files) {
+	blocked := realcluster.BlockedUpdate(files)
+	switch {
+	case blocked != nil:
+		// The usual text leads through commands that this program would take for log entries.
+		note := r.c.Tr("Start your Raft as three processes. Note: %s.", "把你的 Raft 启动为三个进程。注意：%s。",
+			i18n.Message(blocked).In(r.c.Lang))
+		r.writeOffer(w, steps.Offer{Title: words.Run.Title, Text: note}, run)
+	case has("main.go") && !realcluster.IsOutdated(files):
 		r.writeOffer(w, words.Run, run)
-	} else {
+	default:
 		// "grade init" writes the missing or outdated program.
 		r.writeOffer(w, words.Run, "grade init "+folder+lang, run)
 	}

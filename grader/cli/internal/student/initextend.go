@@ -4,6 +4,7 @@ package student
 // program for "go run ." if that is missing or outdated.
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"os"
@@ -96,6 +97,7 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 	folder := maps.Clone(existing)
 	maps.Copy(folder, addition.files)
 	program, conflict := realcluster.Additions(folder)
+	conflict = cmp.Or(conflict, realcluster.BlockedUpdate(folder))
 	written := make(map[string]string)
 	maps.Copy(written, addition.files)
 	maps.Copy(written, program)

@@ -7,9 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/tools/txtar"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
+	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
@@ -48,6 +51,29 @@ func TestFinaleMentionsAZipOnlyWhileItHasTheCurrentCode(t *testing.T) {
 	}
 	if text := finale.text(); strings.Contains(text, zip) {
 		t.Errorf("the page mentions a zip with outdated code:\n%s", text)
+	}
+}
+
+func TestAChangedProgramOfAnEarlierReleaseIsPointedOut(t *testing.T) {
+	c, g := finishedFolder(t)
+	dir := g.source.Dir
+	archive, err := txtar.ParseFile("../../../internal/learn/realcluster/testdata/release-0.14.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range append(archive.Files, txtar.File{Name: "lines.go", Data: []byte("package main\n")}) {
+		if err := os.WriteFile(filepath.Join(dir, file.Name), file.Data, 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	var finale strings.Builder
+	c.newExerciseReport(dir, len(steps.All()), nil, report.Options{}, 0).writeNextSteps(&finale, g)
+	if text := finale.String(); strings.Contains(text, "@1") || !strings.Contains(text, "lines.go") {
+		t.Errorf("got this finale, want the changed file instead of the new commands:\n%s", text)
+	}
+	if err := c.init(dir); err == nil || !strings.Contains(err.Error(), "lines.go") {
+		t.Errorf("grade init returned %v, want an error about lines.go", err)
 	}
 }
 

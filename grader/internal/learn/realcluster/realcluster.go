@@ -145,6 +145,34 @@ func Additions(folder map[string]string) (map[string]string, error) {
 // IsOutdated reports whether the folder has the program of an earlier release, and Additions can replace it. Its files
 // depend on each other, so one that the learner has changed or added keeps all of them as they are.
 func IsOutdated(folder map[string]string) bool {
+	return hasOutdatedFile(folder) && len(changedFiles(folder)) == 0
+}
+
+// BlockedUpdate returns an error if the folder has the program of an earlier release, and the learner's changes keep
+// Additions from replacing it.
+func BlockedUpdate(folder map[string]string) error {
+	changed := changedFiles(folder)
+	if !hasOutdatedFile(folder) || len(changed) == 0 {
+		return nil
+	}
+	return i18n.Errorf("the program for \"go run .\" is from an earlier release, which lacks the commands cut, heal "+
+		"and status. It stays as it is, because you have changed or added %s. "+
+		"To update it, move each such file out of the folder, and run grade init there",
+		"“go run .” 的程序来自旧版本，没有 cut、heal 和 status 命令。因为你修改或添加了 %s，它不会被替换。"+
+			"要更新它，请把这些文件移出文件夹，再在文件夹里运行 grade init", strings.Join(changed, ", "))
+}
+
+func hasOutdatedFile(folder map[string]string) bool {
+	for name, hashes := range OutdatedHashes {
+		if path.Ext(name) == ".go" && hasHash(hashes, folder[name]) {
+			return true
+		}
+	}
+	return false
+}
+
+// changedFiles returns the sorted files of the program that the learner has changed or added.
+func changedFiles(folder map[string]string) []string {
 	program := Program()
 
 	// A learner's file may use package main's declarations, or be a renamed file of another package.
@@ -155,20 +183,19 @@ func IsOutdated(folder map[string]string) bool {
 		}
 	}
 
-	hasOutdatedFile := false
-	for name, code := range folder {
+	var changed []string
+	for _, name := range slices.Sorted(maps.Keys(folder)) {
+		code := folder[name]
 		current, isOurs := program[name]
 		switch {
-		case path.Ext(name) != ".go":
-		case hasHash(OutdatedHashes[name], code):
-			hasOutdatedFile = true
+		case path.Ext(name) != ".go" || hasHash(OutdatedHashes[name], code):
 		case isOurs && withUnixLines(code) != current && !isStub(name, code):
-			return false
+			changed = append(changed, name)
 		case !isOurs && closedDirs[path.Dir(name)]:
-			return false
+			changed = append(changed, name)
 		}
 	}
-	return hasOutdatedFile
+	return changed
 }
 
 // updatedReadmes returns the folder's READMEs that have an earlier release's section unchanged, with today's instead.

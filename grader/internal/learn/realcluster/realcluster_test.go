@@ -97,6 +97,9 @@ func TestAnEarlierProgramIsReplacedOnlyIfUntouched(t *testing.T) {
 		if diff := cmp.Diff(want, folder); diff != "" {
 			t.Errorf("%s: -want +got\n%s", c.name, diff)
 		}
+		if err := realcluster.BlockedUpdate(folder); (err == nil) != c.isReplaced {
+			t.Errorf("%s: got the error %v, want one only if the earlier program stays", c.name, err)
+		}
 	}
 }
 
