@@ -24,9 +24,11 @@
   import { sameFiles } from '../storage/files.ts';
   import {
     changedLabs,
+    hasOtherStore,
     importLabs,
     mixesModules,
     nestKvlock,
+    replaceStore,
     resetLab,
     withOwnStore,
   } from '../storage/labBorders.ts';
@@ -181,6 +183,13 @@
   $effect(() => {
     for (const name of LAB_PARTS[labName] ?? [])
       if (grading.passedPart(partOfPage(name), lab)) storedProgress.markDone('code', name);
+  });
+
+  /** Whether shardkv runs on a kvsrv that the learner has written, and that no passed tests vouch for. */
+  const hasUnprovenStore = $derived.by(() => {
+    const isDone = (page: string): boolean => storedProgress.isDone('code', page);
+    const isProven = LAB_PARTS['kvsrv']!.every(isDone) || LAB_PARTS['shardkv']!.some(isDone);
+    return pageLab === 'shardkv' && !isProven && hasOtherStore(project.files, labSkeleton);
   });
 
   // Reload the list of parts and tests when the graded lab changes. For example, if the learner removes a service's
@@ -467,6 +476,10 @@
     else notice = { text: m.ownRaft, action: [m.useOwnRaft, adopt] };
   }
 
+  function useGivenStore(): void {
+    void changeFolder('import', (files) => replaceStore(files, labSkeleton), m.usesGivenStore);
+  }
+
   function startOver(): void {
     const ownSkeleton = pageLab === 'raft' ? skeleton : labSkeleton;
     void changeFolder('reset', (files) => resetLab(files, pageLab, ownSkeleton), m.resetDone);
@@ -559,6 +572,7 @@
     const text = document.querySelector('.code-text');
     if (text) task.append(text);
 
+    storedProgress.load();
     showFile(project.activeFile);
     void project.open().then(() => {
       if (project.version === 0) showTodo();
@@ -647,6 +661,12 @@
           <p class="told">
             {m.notBegun(LAB_TITLES[pageLab]![lang] ?? pageLab)}
             <button class="link" onclick={beginLab}>{m.begin}</button>
+          </p>
+        {/if}
+        {#if hasUnprovenStore}
+          <p class="told">
+            {m.ownStore}
+            <button class="link" onclick={useGivenStore}>{m.useGivenStore}</button>
           </p>
         {/if}
         {#if notice}

@@ -125,18 +125,24 @@ export function hashText(text: string): number {
   return hash >>> 0;
 }
 
+const storeIn = (folder: Files): Files => filterFiles(filesOf(folder, ['kvsrv']), isSource);
+
+/** Reports whether the folder has the skeleton's package kvsrv in another version. */
+export const hasOtherStore = (files: Files, skeleton: Files): boolean =>
+  Object.entries(storeIn(skeleton)).some(([path, text]) => path in files && files[path] !== text);
+
+/** Returns the folder with the skeleton's package kvsrv instead of its own. */
+export const replaceStore = (files: Files, skeleton: Files): Files => replaceLabs(files, skeleton, ['kvsrv']);
+
 /**
  * Returns the folder with the package kvsrv of the open lab's skeleton, unless the learner has changed that package.
  * The lab shardkv comes with a finished kvsrv, which is the task of another lab. So a look at one of these labs must
  * neither give that task away, nor leave shardkv without its store. If nothing changes, the result is `files` itself.
  */
 export function withOwnStore(files: Files, skeleton: Files, skeletonHashes: readonly number[]): Files {
-  const storeIn = (folder: Files): Files => filterFiles(filesOf(folder, ['kvsrv']), isSource);
-  const [present, wanted] = [storeIn(files), storeIn(skeleton)];
-  const texts = Object.values(present);
+  const texts = Object.values(storeIn(files));
   const isUntouched = texts.length > 0 && texts.every((text) => skeletonHashes.includes(hashText(text)));
-  const differs = Object.entries(wanted).some(([path, text]) => path in present && present[path] !== text);
-  return isUntouched && differs ? { ...files, ...wanted } : files;
+  return isUntouched && hasOtherStore(files, skeleton) ? { ...files, ...storeIn(skeleton) } : files;
 }
 
 /**

@@ -3,6 +3,9 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { readSkeleton } from '../../src/code/handoutLoader.ts';
+import type { Files } from '../../src/grader/api.ts';
+import { filterFiles } from '../../src/storage/files.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { captureDownload, openEmpty, openSite, type Site } from './browser.ts';
@@ -18,6 +21,7 @@ import {
   TOOLCHAIN,
   waitForSave,
 } from './coding.ts';
+import { downloadFiles, press } from './learner.ts';
 import { PHONE } from './pages.ts';
 
 let site: Site;
@@ -183,6 +187,20 @@ test('a service begins with its skeleton, next to the other files', async () => 
   await page.reload();
   await page.locator('select.raft').waitFor();
   assert.equal(await page.locator('select.raft').inputValue(), 'reference');
+});
+
+test('shardkv offers its finished store instead of an unfinished one', async () => {
+  const begun = { 'kvsrv/server.go': 'package kvsrv\n\n// half of it\n', 'kvsrv/more.go': 'package kvsrv\n' };
+  const files = { ...readSkeleton('raft'), ...readSkeleton('kvlock'), ...begun };
+  const { page } = await openCoding(site, 'code/shards/', files);
+  await press(page, 'Use our kvsrv');
+  await page.locator('.notice', { hasText: 'now runs on our finished kvsrv/' }).waitFor();
+  assert.equal(await page.getByText('your own kvsrv/').count(), 0);
+
+  // The lock in kvsrv/lock belongs to another lab, so it stays.
+  const storeOf = (folder: Files): Files => filterFiles(folder, (path) => path.startsWith('kvsrv/'));
+  const wanted = { ...readSkeleton('kvlock'), ...readSkeleton('shardkv') };
+  assert.deepEqual(storeOf(await downloadFiles(page)), storeOf(wanted));
 });
 
 test('the Chinese page fits a phone, and is accessible', async () => {
