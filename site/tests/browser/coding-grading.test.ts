@@ -308,6 +308,17 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
   assert.ok((await page.locator('[role=tabpanel] li.quiet').count()) > 0);
   await page.getByRole('button', { name: 'Details' }).click();
 
+  // The whole log of the failed run can be filtered and saved.
+  await button('Whole log').click();
+  const log = page.getByRole('dialog', { name: 'Whole log' });
+  await log.locator('.run-log[aria-busy=false]').waitFor();
+  await log.getByRole('searchbox').fill('Put');
+  const [matching, all] = (await log.getByText(/^Lines:/).innerText()).match(/\d+/g)!.map(Number);
+  assert.ok(0 < matching! && matching! < all!, `${matching} of ${all} lines mention a Put`);
+  const saved = await captureDownload(page, () => button('Save as a file').click());
+  assert.match(saved.bytes.toString(), /^.*service\/concurrent[\s\S]*Put/);
+  await log.getByRole('button', { name: 'Close' }).click();
+
   const file = await captureDownload(page, () => button('Share this run').click());
   assert.match(file.name, /^service-concurrent-\d+\.trace$/);
   assert.match(await page.locator('.share > p').innerText(), /does not fit into a link/);
