@@ -131,7 +131,7 @@ const storeIn = (folder: Files): Files => filterFiles(filesOf(folder, ['kvsrv'])
 export const hasOtherStore = (files: Files, skeleton: Files): boolean =>
   Object.entries(storeIn(skeleton)).some(([path, text]) => path in files && files[path] !== text);
 
-/** Returns the folder with the skeleton's package kvsrv instead of its own. */
+/** Returns the folder with the package kvsrv replaced by the one in the skeleton. */
 export const replaceStore = (files: Files, skeleton: Files): Files => replaceLabs(files, skeleton, ['kvsrv']);
 
 /**
