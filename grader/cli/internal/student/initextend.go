@@ -106,7 +106,7 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 	case conflict != nil:
 		return conflict
 	case isOnPath:
-		return i18n.Errorf("%s has the lab %s already. To test it: %s", "%s 里已经有实验 %s。测试方法：%s",
+		return i18n.Errorf("the folder %s has the lab %s already. To test it: %s", "文件夹 %s 里已经有实验 %s。测试方法：%s",
 			dir, c.Lab, "grade --lab "+c.Lab+folderSuffix(addition.lab, dir)+c.LangFlag())
 	default:
 		return notEmpty
