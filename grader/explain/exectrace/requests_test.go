@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"testing"
 
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sandbox/host/instrument"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -59,8 +60,13 @@ func probedServer(lines ...int) *tracedServer {
 		code.blocks = append(code.blocks, []*Statement{code.At("raft.go", line)})
 	}
 	r := NewRecorder(code, 2, sim.Never, 1000)
-	return &tracedServer{r: r, node: 1, goroutines: map[uint32]int32{}, log: newLogWatcher()}
+	return &tracedServer{program: silentProgram{}, r: r, node: 1, goroutines: map[uint32]int32{}, log: newLogWatcher()}
 }
+
+// A silentProgram prints nothing.
+type silentProgram struct{ host.Probed }
+
+func (silentProgram) Printed() uint64 { return 0 }
 
 // words returns a memory whose words begin at the address wordSize.
 func words(values ...uint64) plainMemory {
