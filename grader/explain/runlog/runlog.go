@@ -83,7 +83,7 @@ type subject uint8
 const (
 	aboutRaft    subject = iota // the log has the term, role, vote, log and commit index of each server
 	aboutService                // the log has all variables of the service
-	aboutLock                   // the log has the requests of the clients, because a lock has no server of its own
+	aboutLock                   // the log has the requests of the clients, because a lock runs only in them
 )
 
 // An entry is a Row with the details that are needed to order, join, mark and collapse it.
