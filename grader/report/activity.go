@@ -56,9 +56,11 @@ func (r *Report) debugCommand(t *grader.TestResult) string {
 	return "grade debug " + run
 }
 
-// logCommand returns the command that shows the whole run of a test's failure, or "" if a log wouldn't help.
+// logCommand returns the command that shows the whole run of a test's failure, or "" if a log wouldn't help or is
+// only a key away.
 func (r *Report) logCommand(t *grader.TestResult) string {
-	if r.debugCommand(t) == "" {
+	hasLogKey := r.opts.Ending != nil && r.opts.Ending.HasLogKey
+	if hasLogKey || r.debugCommand(t) == "" {
 		return ""
 	}
 	return r.replayCommand(t) + " --prints"

@@ -40,6 +40,8 @@ type Ending struct {
 	ChecksLab bool
 	// ShowsEvents adds the event log, which otherwise needs a verbose report.
 	ShowsEvents bool
+	// HasLogKey is set if a key opens the log of the run, so that the report needs no row for the log's command.
+	HasLogKey bool
 	// Summary, if set, takes the place of the points next to the verdict. The report then has no table of points
 	// either. It is for a command that runs too few tests for a grade.
 	Summary string

@@ -114,6 +114,16 @@ func (s *Screen) Close() {
 	s.restore()
 }
 
+// IsOpen reports whether the screen still has the terminal. A nil Screen never had it.
+func (s *Screen) IsOpen() bool {
+	if s == nil {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.out != nil
+}
+
 // resize sets the size and reports whether it changed.
 func (s *Screen) resize(columns, rows int) bool {
 	s.mu.Lock()

@@ -46,11 +46,11 @@ func (f *find) on(p *grader.Program) (*grader.Program, error) {
 }
 
 // formatFind returns the report on r.find. `rows` is the room on the screen, or 0.
-func (c *Commands) formatFind(g *grading, r *watchResult, o report.Options, rows int) string {
+func (c *Commands) formatFind(g *grading, r *watchResult, o report.Options, rows int, hasLogKey bool) string {
 	f := r.find
 	var b, last strings.Builder
 	o.Ending = &report.Ending{
-		Out: &last, Rows: rows, Summary: c.summarizeFind(g, r),
+		Out: &last, Rows: rows, Summary: c.summarizeFind(g, r), HasLogKey: hasLogKey,
 		ShowsEvents: f.method == byHunt, // only the event log tells which faults the scenario contains
 	}
 

@@ -101,7 +101,7 @@ const (
 // text returns the report of the last result for the whole screen.
 func (s *labWatch) text() string {
 	if s.last.find != nil {
-		return s.c.formatFind(s.g, &s.last, s.options(), s.rows())
+		return s.c.formatFind(s.g, &s.last, s.options(), s.rows(), s.screen.IsOpen())
 	}
 	return s.formatReport(fromEnd)
 }
@@ -119,7 +119,7 @@ func (s *labWatch) formatReport(order reportOrder) string {
 	var b, last strings.Builder
 	end := &report.Ending{
 		Out: &last, Remark: s.summarizeChange(), HiddenTests: s.last.hidden, BuildError: s.last.unlisted,
-		Rows: s.rows(),
+		Rows: s.rows(), HasLogKey: s.screen.IsOpen(),
 	}
 	// Without the screen, the student has read this when the find was tried.
 	if s.finds.isGone && s.screen != nil && s.last.err == nil && s.last.testToFix() == nil {
