@@ -4,6 +4,7 @@ package acceptance
 // that scenario to a short script.
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"io/fs"
@@ -191,6 +192,29 @@ func TestHuntIsSilent(t *testing.T) {
 			t.Logf("%-26s %d scenarios, %.0f s virtual in %.1f s: nothing broke",
 				x.what, r.Scenarios, float64(r.Virtual)/1e9, r.Timing.Run.Seconds())
 		}
+	}
+}
+
+// "grade watch" hunts without being asked, so a hunt must not accuse an unusual design either. With -soak, the test
+// hunts every finished valid program whose lab has a hunt.
+func TestHuntAccusesNoDesign(t *testing.T) {
+	t.Parallel()
+	finished := filter(fixtures(t), func(f fixture) bool { return f.bug == nil && len(f.missingParts) == 0 })
+	for _, f := range selectPrograms(t, finished, *soakFlag, "designs/prevote") {
+		t.Run(f.name, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
+			r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: *scenariosFlag}, grader.Options{Workers: 1})
+			switch {
+			case errors.Is(err, grader.ErrNoTests):
+				t.Skip(err)
+			case err != nil:
+				t.Fatal(err)
+			case r.Found != nil:
+				failure := r.Found.Test.Failure
+				t.Errorf("scenario %d: %s: %s\n%s", r.Found.Scenario, failure.Property, failure.Message, r.Found.Script)
+			}
+		})
 	}
 }
 
