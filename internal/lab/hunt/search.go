@@ -134,7 +134,7 @@ func (o *Options) runIndex(ctx context.Context, i int) (found *Found, virtual si
 	for _, sc := range o.scenarios(i) {
 		out, _ := sc.run(ctx, o.Servers, script.RunConfig{OwnPanic: o.OwnPanic})
 		virtual += out.Virtual
-		if out.Violation != nil {
+		if out.Violation != nil && !exceedsRunLimit(out.Violation) {
 			return &Found{Scenario: sc, Index: i, Violation: out.Violation}, virtual, out.Err
 		}
 		if out.Err != nil {
@@ -142,6 +142,13 @@ func (o *Options) runIndex(ctx context.Context, i int) (found *Found, virtual si
 		}
 	}
 	return nil, virtual, nil
+}
+
+// exceedsRunLimit reports whether v only means that a whole run has computed or printed too much. These limits suit the
+// lab's tests, but a random scenario can be much longer. For example, four clients that poll a lock during dozens of
+// restarts use up the limit on work, although their code is correct.
+func exceedsRunLimit(v *check.Violation) bool {
+	return v.Property == check.Work || v.Property == check.Output
 }
 
 // scenarios returns the one or two scenarios with the index i. Users see them as one.

@@ -101,6 +101,28 @@ func TestTheLimitOnWorkGrowsWithTheCluster(t *testing.T) {
 	}
 }
 
+// faulty is a server whose first step ends with a fault of the given kind.
+type faulty string
+
+func (faulty) Close() {}
+
+func (f faulty) Step(_ sim.Time, _ *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	return append(fx, sim.Effect{Kind: sim.Fault, Text: string(f)}), sim.Never
+}
+
+func TestASearchIgnoresTheLimitsOfAWholeRun(t *testing.T) {
+	for kind, wantsFind := range map[string]bool{sim.FaultWork: false, sim.FaultOutput: false, sim.FaultSpin: true} {
+		servers := func() sim.Factory { return func(int, int, uint64) sim.Server { return faulty(kind) } }
+		s, err := Search(t.Context(), Options{Servers: unmetered(servers), Seed: 1, Scenarios: 3})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if found := s.Found != nil; found != wantsFind {
+			t.Errorf("the fault %q: found = %v, want %v", kind, found, wantsFind)
+		}
+	}
+}
+
 // The servers fail because they lose their state in a restart, so the scheduling faults are irrelevant.
 func TestSchedulingFaultsShrink(t *testing.T) {
 	sc := &Scenario{Seed: 1, Servers: 3, Net: sim.Reliable, Actions: []Action{

@@ -51,8 +51,9 @@ With --lab kv or lock, simulated clients send requests, and the results must be
 linearizable. Your Raft must already persist its state. hunt doesn't support shardkv.
 Of MIT's other labs, it supports only kvraft.
 
-As in the tests, a harmless mistake is not a failure. hunt shrinks the first failing
-scenario to a short script, writes that to a file, and explains the failure.
+As in the tests, a harmless mistake is not a failure. A scenario that exceeds the tests'
+limit on work or output just ends early. hunt shrinks the first failing scenario to a
+short script, writes that to a file, and explains the failure.
 
 --seed and a scenario's number determine what happens in it. --time only limits how
 many scenarios run. The same code, --seed and --scenarios give the same result on every
@@ -63,8 +64,8 @@ machine.`,
 发送请求，结果必须满足线性一致性。你的 Raft 必须已经实现持久化。hunt 不支持 shardkv。
 在 MIT 课程的其他实验中，它只支持 kvraft。
 
-与测试一样，无害的错误不算失败。hunt 会把第一个失败的场景缩减成简短的脚本，写入文件，并解释失败
-的原因。
+与测试一样，无害的错误不算失败。如果一个场景超出了测试对计算量或输出量的限制，它只会提前结束。
+hunt 会把第一个失败的场景缩减成简短的脚本，写入文件，并解释失败的原因。
 
 场景的内容由 --seed 和场景编号决定，--time 只限制运行多少个场景。代码、--seed 和
 --scenarios 相同，在任何机器上结果都相同。`),
