@@ -49,6 +49,7 @@ type noisyServer struct {
 
 func (s *noisyServer) SetProbe(p host.Probe) { s.probe = p }
 func (s *noisyServer) StackPointer() uint32  { return noiseSize / 2 }
+func (s *noisyServer) Printed() uint64       { return 0 }
 
 func testHostileMemory(t *testing.T, s testProgram) {
 	var hooked []int
