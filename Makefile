@@ -7,7 +7,7 @@ export GOTOOLCHAIN = local
 GO_ENV = GOTOOLCHAIN=$(GOTOOLCHAIN) $(GO) env
 export GOROOT := $(shell $(GO_ENV) GOROOT)
 ifeq ($(GOROOT),)
-$(error Install Go 1.26 or 1.27: https://go.dev/dl)
+$(error Install Go 1.27: https://go.dev/dl)
 endif
 
 # Go compares PWD with GOWORK as text, but the shell's PWD may contain a symbolic link, or on macOS differ in case.
@@ -15,8 +15,6 @@ export PWD := $(CURDIR)
 # With -trimpath, clones in different folders share Go's build cache.
 export GOFLAGS += -trimpath
 export GOCACHE := $(shell $(GO_ENV) GOCACHE)
-# .ci/node fills this folder if the installed Node is too old.
-export PATH := $(CURDIR)/bin/node/bin:$(PATH)
 
 .PHONY: help
 help: ## list the targets
@@ -128,7 +126,7 @@ test-all: $(if $(SITE_STEPS),tools) bin/runtests ## run the same with all cases,
 	@bin/runtests $(CHECKS)
 
 # A missing program should stop the tests before the long builds.
-tools: node
+tools:
 	@sh .ci/chromium && sh .ci/nginx
 
 hostile: ## grade the submissions that attack the grader; ATTACKS=regexp selects some, and shows their CPU time and memory
@@ -169,13 +167,10 @@ cross: ## compile and vet the command for other systems
 			./grader/batch ./grader/build ./grader/submission || exit 1; done
 
 ## The website
-.PHONY: node site serve edge edge-dev edge-dry-run
-
-node:
-	@sh .ci/node
+.PHONY: site serve edge edge-dev edge-dry-run
 
 # npm ci would fail if the registry lacks one of the lock file's packages for other platforms, so use npm install.
-site/node_modules: site/package-lock.json | node
+site/node_modules: site/package-lock.json
 	cd site && npm install --no-save --no-audit --no-fund --prefer-offline
 	@touch $@
 

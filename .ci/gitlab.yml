@@ -26,7 +26,7 @@ spec:
       default: test
     image:
       description: An image with Go and grade, such as the one from .ci/Containerfile.
-      default: golang:1.26
+      default: golang:1.27
     grader:
       description: The version of grade to install if the image does not contain it.
       default: latest

@@ -16,11 +16,11 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: bash .ci/run
         env:
           SHARE: ${{ matrix.share }}
@@ -36,7 +36,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       # These are the README's commands. Windows has no make.
       - run: make grade

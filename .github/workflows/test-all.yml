@@ -32,11 +32,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
       - run: sudo sh -c 'sh .ci/nginx && sh .ci/firefox && sh .ci/webkit'
         if: startsWith(matrix.step, 'site-')
       - run: make test-all STEPS="$STEP"

@@ -24,8 +24,8 @@ import (
 // installAdvice tells the user to install Go. It names the releases that work for every command of grade, although some
 // commands also accept older releases.
 var installAdvice = i18n.New(
-	"Install Go 1.26 or 1.27 from https://go.dev/dl/ and open a new terminal.",
-	"请从 https://go.dev/dl/ 安装 Go 1.26 或 1.27，并打开新的终端。")
+	"Install Go 1.27 from https://go.dev/dl/ and open a new terminal.",
+	"请从 https://go.dev/dl/ 安装 Go 1.27，并打开新的终端。")
 
 var (
 	errOld           = errors.New("the Go release is too old")

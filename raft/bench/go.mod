@@ -1,6 +1,6 @@
 module github.com/raftlab/raftlab/raft/bench
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/raftlab/raftlab => ../..
 
@@ -18,7 +18,7 @@ require (
 	github.com/hashicorp/go-metrics v0.7.0 // indirect
 	github.com/hashicorp/go-msgpack/v2 v2.1.5 // indirect
 	github.com/hashicorp/golang-lru v1.0.2 // indirect
-	github.com/mattn/go-colorable v0.1.14 // indirect
-	github.com/mattn/go-isatty v0.0.20 // indirect
-	golang.org/x/sys v0.49.0 // indirect
+	github.com/mattn/go-colorable v0.1.17 // indirect
+	github.com/mattn/go-isatty v0.0.24 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 )

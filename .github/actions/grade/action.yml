@@ -33,8 +33,8 @@ inputs:
     description: Fail the step if a test fails (true or false).
     default: 'true'
   go-version:
-    description: The Go release that builds grade and the graded code, 1.26 or 1.27. It must be at least the version in the code's go.mod.
-    default: '1.26'
+    description: The Go release that builds grade and the graded code, 1.27 or newer. It must be at least the version in the code's go.mod.
+    default: '1.27'
 outputs:
   result:
     description: The result for autograding-grading-reporter, in base64.

@@ -15,7 +15,7 @@ variables:
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
 
 grade:
-  image: golang:1.26 # This Go only starts the release in semester.lock.
+  image: golang:1.27 # This Go only starts the release in semester.lock.
   timeout: 3h
   # A push cancels the job of an earlier push, because it grades the same submissions again. A manual job keeps running,
   # because no other job would repeat its flags.

@@ -20,7 +20,7 @@ var Update = flag.Bool("update", false, "rewrite the expected outputs")
 
 // Go is the beginning of the Go version with which all expected results of runs were generated. With another Go
 // version, the same seed gives a different run.
-const Go = "go1.26."
+const Go = "go1.27."
 
 // SameGo reports whether the tests are built by that Go version.
 func SameGo() bool { return strings.HasPrefix(runtime.Version(), Go) }

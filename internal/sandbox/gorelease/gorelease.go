@@ -13,7 +13,7 @@ import (
 )
 
 // Tested is a release with which every command of grade works.
-const Tested = "go1.26.8"
+const Tested = "go1.27.5"
 
 var releaseName = regexp.MustCompile(`^[a-z0-9.]*`)
 

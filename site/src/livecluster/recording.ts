@@ -11,7 +11,7 @@ import { fetchGzippedText } from '../base/fetchFile.ts';
 import type { ProgramRecord } from './model.ts';
 
 export interface Recording {
-  /** The Go release that compiled the program, such as "go1.26". A different release produces a different run. */
+  /** The Go release that compiled the program, such as "go1.27". A different release produces a different run. */
   go: string;
   /** The scenario's texts refer to servers as $A, $B, and so on. cast[0] is the server ID of $A, cast[1] of $B. */
   cast: number[];

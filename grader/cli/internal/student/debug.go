@@ -48,7 +48,7 @@ exactly the one that failed: looking at it changes nothing.
 With --editor, your servers run in your editor's debugger: VS Code, GoLand, Neovim or
 dlv in a terminal. The whole cluster waits at a breakpoint, and nothing times out. Your
 code then runs with all your permissions, so use this only for code you trust. It needs
-Delve and Go 1.26 or newer.`,
+Delve and Go 1.27 or newer.`,
 			`重现一次失败的运行，可以前进也可以后退。每一步都显示服务器处理了什么、你的哪些变量变了、
 它发送和打印了什么。调试器从原因所在的那一步开始。对于停滞，paths S1 显示服务器 1 反复做什么、在哪里等待。
 加上 --do，debug 会在原因处执行你给出的命令，输出结果后退出。
@@ -59,7 +59,7 @@ Delve and Go 1.26 or newer.`,
 
 加上 --editor，你的服务器就在编辑器的调试器中运行：VS Code、GoLand、Neovim，或终端里的 dlv。
 遇到断点时整个集群都会等待，不会有任何超时。这时代码以你的全部权限运行，所以只应该用于你信任的
-代码。它需要 Delve 和 Go 1.26 或更新版本。`),
+代码。它需要 Delve 和 Go 1.27 或更新版本。`),
 		Example: c.Tr(`  grade debug                                 debug a failure of the last report
   grade debug persistence/two_candidates mylab   debug one test
   grade debug agreement/rejoin --seed 7       begin with another seed

@@ -25,7 +25,7 @@ func (p Program) folder() string {
 
 const (
 	module = "raftlab.example/lab"
-	goMod  = "module " + module + "\n\ngo 1.26\n"
+	goMod  = "module " + module + "\n\ngo 1.27\n"
 
 	// These markers enclose a program's output. They separate it from anything that the packages print during
 	// initialization.

@@ -44,7 +44,7 @@ jobs:
       # This Go only starts the release in semester.lock. The action caches that release and the build of grade.
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
           cache-dependency-path: semester.lock
 
