@@ -321,8 +321,7 @@ func parseCourse(name string, b []byte, due time.Time) (*Course, error) {
 	if err == nil {
 		err = c.check()
 	}
-	var ce *CourseError
-	if errors.As(err, &ce) {
+	if ce, ok := errors.AsType[*CourseError](err); ok {
 		ce.File = name
 		ce.Line = lineOf(b, ce.Key)
 	}

@@ -573,7 +573,7 @@ func TestContainerFileCopiesWhatIsThere(t *testing.T) {
 
 	n := 0
 	for _, m := range regexp.MustCompile(`(?m)^COPY (?:--from=build )?(.*) \S+$`).FindAllStringSubmatch(string(b), -1) {
-		for _, f := range strings.Fields(m[1]) {
+		for f := range strings.FieldsSeq(m[1]) {
 			if f == "/grade" { // the binary from the first build stage
 				continue
 			}

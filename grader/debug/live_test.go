@@ -289,7 +289,7 @@ func TestOtherReleasesDoTheSame(t *testing.T) {
 	if *goFlag == "" {
 		t.Skip("needs -go: see .ci/other-go")
 	}
-	for _, cmd := range strings.Split(*goFlag, ",") {
+	for cmd := range strings.SplitSeq(*goFlag, ",") {
 		s := prepare(t, plant(t, "vote-not-saved"), twoCandidates, cmd)
 		if s.Sandbox.Failure == nil {
 			t.Errorf("%s: %v does not find the planted bug", cmd, twoCandidates)

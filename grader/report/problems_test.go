@@ -224,7 +224,7 @@ func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
 	passed := &res.Parts[0].Tests[1]
 	passed.Runs = []grader.RunResult{{Causes: []grader.Cause{*passed.Failure.Cause}}}
 	passed.Status, passed.Failure = grader.Passed, nil
-	for _, variable := range strings.Fields("a b c d e") {
+	for variable := range strings.FieldsSeq("a b c d e") {
 		passed.Races = append(passed.Races, grader.Race{Variable: variable, Test: "part0/test1"})
 	}
 

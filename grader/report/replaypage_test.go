@@ -22,13 +22,13 @@ import (
 type vote struct{ Term, CandidateId int }
 type logged struct {
 	Term    int
-	Command interface{}
+	Command any
 }
 
 // samplePage returns a run in which server 0 saves its state, requests votes, and then violates Election Safety.
 func samplePage(t *testing.T) *ReplayPage {
 	t.Helper()
-	gob := func(vs ...interface{}) []byte {
+	gob := func(vs ...any) []byte {
 		var out []byte
 		for _, v := range vs {
 			b, err := labgob.Marshal(v)

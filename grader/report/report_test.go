@@ -163,7 +163,7 @@ func TestOutputOfProgramsIsSanitized(t *testing.T) {
 			t.Errorf("the report holds %q", bad)
 		}
 	}
-	for _, line := range strings.Split(out, "\n") {
+	for line := range strings.SplitSeq(out, "\n") {
 		if strings.Contains(line, "PASS") && !strings.HasPrefix(line, "    │ ") {
 			t.Errorf("a printed PASS stands without a bar: %q", line)
 		}
@@ -225,7 +225,7 @@ func TestLiveLine(t *testing.T) {
 		}
 	}
 
-	for _, line := range strings.Split(strings.TrimSpace(got), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(got), "\n") {
 		shown := line[strings.LastIndex(line, "\r\x1b[K")+1:]
 		if strings.Contains(shown, "testing") {
 			t.Errorf("a redrawn line was not erased: %q", line)

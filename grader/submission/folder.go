@@ -175,7 +175,7 @@ func (f *folder) displayPath(p string) string {
 // symbolic link, isDir also returns the path of that link.
 func (f *folder) isDir(p string) (ok bool, link string) {
 	at := "."
-	for _, elem := range strings.Split(p, "/") {
+	for elem := range strings.SplitSeq(p, "/") {
 		at = path.Join(at, elem)
 		fi, err := fs.Lstat(f.fsys, at)
 		if err != nil {
@@ -315,8 +315,7 @@ func (s *source) packageClause() (name string, line int) {
 
 // unwrapPathError removes the operation and the path from an error of package os.
 func unwrapPathError(err error) error {
-	var pe *fs.PathError
-	if errors.As(err, &pe) {
+	if pe, ok := errors.AsType[*fs.PathError](err); ok {
 		return pe.Err
 	}
 	return err

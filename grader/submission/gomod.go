@@ -121,7 +121,7 @@ func validImport(p string) bool {
 	if p == "" || len(p) > 200 || p[0] == '-' {
 		return false
 	}
-	for _, elem := range strings.Split(p, "/") {
+	for elem := range strings.SplitSeq(p, "/") {
 		if elem == "" || elem[0] == '.' || elem[len(elem)-1] == '.' {
 			return false
 		}

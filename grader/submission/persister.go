@@ -412,7 +412,7 @@ func (c *checker) mapApplyFields() map[string]string {
 	}
 
 	fields := make(map[string]string)
-	for _, want := range strings.Fields("CommandValid Command CommandIndex SnapshotValid Snapshot SnapshotTerm SnapshotIndex") {
+	for want := range strings.FieldsSeq("CommandValid Command CommandIndex SnapshotValid Snapshot SnapshotTerm SnapshotIndex") {
 		if fieldTypes[want] != "" {
 			fields[want] = "m." + want
 			continue

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -100,9 +101,7 @@ func FuzzPrepare(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, src string) {
 		files := fstest.MapFS{}
-		for name, file := range base {
-			files[name] = file
-		}
+		maps.Copy(files, base)
 		files["raft/raft.go"] = &fstest.MapFile{Data: []byte(src), Mode: 0o444}
 
 		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Files: fs.FS(files)})

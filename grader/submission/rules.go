@@ -188,7 +188,7 @@ var assembly = i18n.New("assembly", "汇编")
 
 func wordSet(words string) map[string]bool {
 	m := make(map[string]bool)
-	for _, w := range strings.Fields(words) {
+	for w := range strings.FieldsSeq(words) {
 		m[w] = true
 	}
 	return m

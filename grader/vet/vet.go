@@ -166,7 +166,7 @@ func findIgnoreComments(fset *token.FileSet, files []*ast.File) map[ignoreKey]bo
 					continue
 				}
 				at := fset.PositionFor(c.Pos(), false)
-				for _, name := range strings.Fields(names) {
+				for name := range strings.FieldsSeq(names) {
 					ignores[ignoreKey{at.Filename, at.Line, strings.Trim(name, ",*/")}] = true
 				}
 			}

@@ -82,7 +82,7 @@ func runWithFaults(seed uint64, watchers ...sim.Watcher) (*sim.Cluster, []*echo)
 	w.BootAll()
 
 	r := sim.NewRNG(seed, 99)
-	for i := 0; i < 60; i++ {
+	for range 60 {
 		w.RunUntil(w.Now() + r.Between(0, 50*sim.Millisecond))
 		n := int(r.N(4))
 		switch r.N(7) {
@@ -159,7 +159,7 @@ func TestEveryCallHasOneOutcome(t *testing.T) {
 		}
 		w.RunUntil(w.Now() + 10*sim.Second)
 
-		for n := 0; n < 4; n++ {
+		for n := range 4 {
 			if !w.Up(n) {
 				continue // the node crashed, so some of its calls may have no outcome
 			}

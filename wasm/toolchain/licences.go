@@ -36,7 +36,7 @@ func (c *collector) writeLicences() error {
 
 	notices := make(map[string][]string) // maps the text of a notice to the paths that carry it
 	vendored := make(map[string]bool)    // the roots of vendored modules, such as cmd/vendor/golang.org/x/sys
-	for _, file := range strings.Fields(string(sourceFiles)) {
+	for file := range strings.FieldsSeq(string(sourceFiles)) {
 		rel, err := filepath.Rel(filepath.Join(c.goroot, "src"), file)
 		if err != nil || strings.HasPrefix(rel, "..") {
 			return fmt.Errorf("want a file of Go's source, found %s", file)

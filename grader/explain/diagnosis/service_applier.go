@@ -119,7 +119,7 @@ func (r *serviceRun) findHarmfulChange(d redelivery) (path exectrace.Path) {
 
 // mapAround returns the innermost map in v that a path leads through, or nil.
 func mapAround(v *exectrace.Value, path exectrace.Path) *exectrace.Value {
-	for n := len(path) - 1; n >= 0; n-- {
+	for n := range slices.Backward(path) {
 		if part := v.At(path[:n]); part.Is(exectrace.Map) {
 			return part
 		}

@@ -88,7 +88,7 @@ func TestFindCases(t *testing.T) {
 		{"empty case, or no match", "46 48", nil, []int{46}},
 	} {
 		trace := &Trace{Code: code}
-		for _, word := range strings.Fields(c.ran) {
+		for word := range strings.FieldsSeq(c.ran) {
 			line, _ := strconv.Atoi(word)
 			trace.Marks = append(trace.Marks, Mark{Kind: Ran, InBlock: word[0] == '+', index: code.At("kv.go", line).number})
 		}

@@ -37,7 +37,7 @@ var (
 func TestMutants(t *testing.T) {
 	equivalent := readEquivalent(t)
 	var dirs []string
-	for _, pattern := range strings.Split(*programsFlag, ",") {
+	for pattern := range strings.SplitSeq(*programsFlag, ",") {
 		found, err := filepath.Glob(pattern)
 		if err != nil || len(found) == 0 {
 			t.Fatalf("-programs: %s: %v", pattern, err)
@@ -71,8 +71,7 @@ func TestMutants(t *testing.T) {
 			found := ""
 			// The subtest's cleanup releases the memory of the compiled mutant.
 			t.Run(m.ID, func(t *testing.T) { found, _, err = gradeMutant(t, changed, failing) })
-			var notBuilt *submission.Error
-			if errors.As(err, &notBuilt) {
+			if _, ok := errors.AsType[*submission.Error](err); ok {
 				continue // the change doesn't compile
 			}
 			if err != nil {

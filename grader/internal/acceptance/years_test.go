@@ -62,7 +62,7 @@ func readYear(t *testing.T, name string) *year {
 		case "grade":
 			y.gradedDir = rest
 		case "replace":
-			for _, s := range strings.Split(rest, " => ") {
+			for s := range strings.SplitSeq(rest, " => ") {
 				u, err := strconv.Unquote(s)
 				if err != nil {
 					t.Fatalf("%s: %s: %v", name, line, err)

@@ -368,7 +368,7 @@ func readCommand(l string) (*command, bool) {
 
 	name, list, _ := strings.Cut(info, " ")
 	c := &command{name: name, props: map[string]string{}}
-	for _, p := range strings.Split(list, ",") {
+	for p := range strings.SplitSeq(list, ",") {
 		if k, v, ok := strings.Cut(p, "="); ok {
 			for _, e := range [][2]string{{"%0D", "\r"}, {"%0A", "\n"}, {"%3A", ":"}, {"%2C", ","}, {"%25", "%"}} {
 				v = strings.ReplaceAll(v, e[0], e[1])

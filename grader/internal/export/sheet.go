@@ -375,8 +375,7 @@ func parsePosition(pos string) (file string, line int) {
 // so that the sheet still shows how many points were available.
 func OfError(err error, lab *grader.Lab, o report.Options) *Sheet {
 	s := &Sheet{Title: lab.Name, Lang: o.Lang, State: Ungraded, Verdict: notGraded.In(o.Lang)}
-	var be *submission.Error
-	if errors.As(err, &be) {
+	if be, ok := errors.AsType[*submission.Error](err); ok {
 		s.Where = Places(be.Problems, o.Lang)
 		if report.CauseOf(err) == report.Build && !be.Unrecognized {
 			s.State = Rejected

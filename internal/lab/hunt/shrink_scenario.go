@@ -137,8 +137,8 @@ func (sc *Scenario) limitServers(n int) bool {
 // preserve that time, the result is the index of the EndFaults action before the last such assertion.
 func (sc *Scenario) fixedTailStart() int {
 	needsTail := false
-	for i := len(sc.Actions) - 1; i >= 0; i-- {
-		switch sc.Actions[i].Op {
+	for i, a := range slices.Backward(sc.Actions) {
+		switch a.Op {
 		case Stable, IdleTraffic, ShortLog:
 			needsTail = true
 		case EndFaults:

@@ -309,7 +309,7 @@ func intList(ns []int) starlark.Value {
 func (r *runner) reachable() []int {
 	var out []int
 	n := r.cluster.Servers()
-	for i := 0; i < n; i++ {
+	for i := range n {
 		if !r.isResponsive(i) {
 			continue
 		}

@@ -228,7 +228,7 @@ func (t *Test) CourseNamesIn(edition string) []string {
 		if edition != "" && !t.Part.AliasInEdition(alias, edition) {
 			continue
 		}
-		for _, name := range strings.Fields(t.CourseTest) {
+		for name := range strings.FieldsSeq(t.CourseTest) {
 			names = append(names, name+alias)
 			if unicode.IsDigit(rune(name[len(name)-1])) { // as in TestConcurrent1_5B
 				names = append(names, name+"_"+alias)

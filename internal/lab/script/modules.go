@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"go.starlark.net/starlark"
@@ -117,16 +118,14 @@ func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
 
 // labError converts a Starlark error into an *Error with a position.
 func labError(file string, err error) error {
-	var own *Error
-	if errors.As(err, &own) {
+	if own, ok := errors.AsType[*Error](err); ok {
 		return own
 	}
 
-	var ee *starlark.EvalError
-	if errors.As(err, &ee) {
+	if ee, ok := errors.AsType[*starlark.EvalError](err); ok {
 		pos := file
-		for i := len(ee.CallStack) - 1; i >= 0; i-- {
-			if p := ee.CallStack[i].Pos; p.Line > 0 && strings.HasSuffix(p.Filename(), ".star") {
+		for _, frame := range slices.Backward(ee.CallStack) {
+			if p := frame.Pos; p.Line > 0 && strings.HasSuffix(p.Filename(), ".star") {
 				pos = fmt.Sprintf("%s:%d:%d", p.Filename(), p.Line, p.Col)
 				break
 			}
@@ -134,8 +133,7 @@ func labError(file string, err error) error {
 		return &Error{pos, ee.Msg}
 	}
 
-	var se syntax.Error
-	if errors.As(err, &se) {
+	if se, ok := errors.AsType[syntax.Error](err); ok {
 		return &Error{fmt.Sprintf("%s:%d:%d", se.Pos.Filename(), se.Pos.Line, se.Pos.Col), se.Msg}
 	}
 

@@ -20,7 +20,7 @@ type op struct {
 
 type entry struct {
 	Term    int
-	Command interface{}
+	Command any
 }
 
 type args struct {
@@ -56,7 +56,7 @@ func TestShownAsGoWritesIt(t *testing.T) {
 	}
 
 	for _, c := range []struct {
-		v    interface{}
+		v    any
 		want string
 	}{
 		{5, "5"}, {-7, "-7"}, {uint8(250), "250"}, {uint64(1 << 63), "9223372036854775808"}, {2.5, "2.5"}, {2 - 1i, "(2-1i)"}, {true, "true"}, {"a\"b", `"a\"b"`}, {[]byte("az"), "617a"},
@@ -103,7 +103,7 @@ func TestSavedStateIsAStream(t *testing.T) {
 	labgob.Register(op{})
 	var w bytes.Buffer
 	enc := labgob.NewEncoder(&w)
-	for _, v := range []interface{}{7, 2, []entry{{1, op{Key: "a"}}}, entry{2, op{Key: "b"}}, op{Key: "c"}, "", []entry{{3, 4}}} {
+	for _, v := range []any{7, 2, []entry{{1, op{Key: "a"}}}, entry{2, op{Key: "b"}}, op{Key: "c"}, "", []entry{{3, 4}}} {
 		if err := enc.Encode(v); err != nil {
 			t.Fatal(err)
 		}
@@ -195,7 +195,7 @@ func FuzzValues(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	for _, v := range []interface{}{5, args{1, 2, []entry{{1, op{}}}, 3}, big{Ref: &node{}}, []interface{}{1, "a", []int{1}}} {
+	for _, v := range []any{5, args{1, 2, []entry{{1, op{}}}, 3}, big{Ref: &node{}}, []any{1, "a", []int{1}}} {
 		if b, err := labgob.Marshal(v); err == nil {
 			f.Add(b)
 		}

@@ -177,7 +177,7 @@ func (r *reader) readDefinition() {
 		block := &reader{b: r.take(rest)}
 		n := block.count()
 		first := len(r.wires)
-		for i := 0; i < n; i++ {
+		for range n {
 			r.wires = append(r.wires, new(wireType))
 		}
 

@@ -93,7 +93,7 @@ func (d *driver) request(op string, index uint64, data []byte) *driver {
 	return d
 }
 
-func (d *driver) start(cmd interface{}) *driver {
+func (d *driver) start(cmd any) *driver {
 	return d.request("start", 0, wire.AppendCommand(nil, cmd))
 }
 

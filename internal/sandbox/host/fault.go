@@ -129,7 +129,7 @@ func TrimStack(text string) string {
 	}
 
 	lines := strings.Split(text, "\n")
-	for i := 0; i < len(lines); i++ {
+	for i := range lines {
 		l := lines[i]
 		switch {
 		case strings.HasPrefix(l, "goroutine ") && strings.HasSuffix(l, ":"), l == "runtime stack:":

@@ -48,7 +48,7 @@ func TestTimersFireOnTime(t *testing.T) {
 // the server's timer, and a Tick one nanosecond earlier does not.
 func TestDeadlineMatchesTimer(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
-	for early := sim.Time(0); early < 2; early++ {
+	for early := range sim.Time(2) {
 		d := drive(t, m, sim.BootInfo{}, 1).start("holdlock")
 		d.now = d.next - early
 		d.step(&sim.Event{Kind: sim.Tick})

@@ -150,7 +150,7 @@ func TestComplete(t *testing.T) {
 			if !slices.Equal(got, want) {
 				t.Errorf("want %v first, got %v", want, names)
 			}
-			for _, n := range strings.Fields(c.not) {
+			for n := range strings.FieldsSeq(c.not) {
 				if slices.Contains(names, n) {
 					t.Errorf("%s is offered", n)
 				}

@@ -24,7 +24,7 @@ func main() {
 	text, err := io.ReadAll(os.Stdin)
 	// Each script starts with this prefix, so the input needs no other separator.
 	const head = "raftlab-cluster "
-	for _, script := range strings.Split(string(text), "\n"+head) {
+	for script := range strings.SplitSeq(string(text), "\n"+head) {
 		if err == nil {
 			err = run(head+strings.TrimPrefix(script, head), *out, *states)
 		}

@@ -672,7 +672,7 @@ func (c *Commands) parseFormats(s string) ([]export.Format, error) {
 		return supportedFormats(), nil
 	}
 	var list []export.Format
-	for _, name := range strings.Split(s, ",") {
+	for name := range strings.SplitSeq(s, ",") {
 		f := export.Format(strings.TrimSpace(name))
 		if !slices.Contains(supportedFormats(), f) {
 			return nil, session.ErrBadChoice("--format", export.Names(supportedFormats()), name)

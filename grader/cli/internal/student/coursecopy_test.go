@@ -43,8 +43,7 @@ func TestAStudentsCopyMayLackOnlyHiddenTests(t *testing.T) {
 		rest, missing := withoutRemovedTests(course, lab)
 		err = rest.Validate("grade.toml", lab)
 		refused := ""
-		var ce *batch.CourseError
-		if errors.As(err, &ce) {
+		if ce, ok := errors.AsType[*batch.CourseError](err); ok {
 			refused = ce.Key
 		}
 		if refused != x.refused || strings.Join(missing, " ") != x.hidden {

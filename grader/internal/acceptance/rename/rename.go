@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"testing/fstest"
@@ -92,8 +93,7 @@ func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, err
 
 	out := maps.Clone(p.sources)
 	// Replace the identifiers and literals from last to first, so that the offsets of the earlier ones stay valid.
-	for i := len(p.words) - 1; i >= 0; i-- {
-		word := p.words[i]
+	for _, word := range slices.Backward(p.words) {
 		text := ""
 		at := p.fset.Position(word.Pos())
 		switch word := word.(type) {

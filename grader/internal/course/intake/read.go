@@ -274,8 +274,7 @@ func OpenZip(name string) (*zip.ReadCloser, error) {
 
 // Cause removes the operation and the path that package os adds to an error.
 func Cause(err error) error {
-	var pe *fs.PathError
-	if errors.As(err, &pe) {
+	if pe, ok := errors.AsType[*fs.PathError](err); ok {
 		return pe.Err
 	}
 	return err
@@ -400,8 +399,7 @@ func (t *importer) addTar(r io.Reader) error {
 			err = t.add(name, entry{mode: fs.ModeNamedPipe}) // this mode stands for any special file
 		}
 		if err != nil {
-			var u *verdict.Rejection
-			if !errors.As(err, &u) {
+			if _, ok := errors.AsType[*verdict.Rejection](err); !ok {
 				err = errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", quoteName(name), err))
 			}
 			return err

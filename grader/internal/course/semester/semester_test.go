@@ -43,7 +43,7 @@ func TestIsCourse(t *testing.T) {
 		"semester.toml ada_812_9035_roster.csv ada/raft/raft.go ": false,
 	} {
 		dir := t.TempDir()
-		for _, name := range strings.Fields(files) {
+		for name := range strings.FieldsSeq(files) {
 			write(t, filepath.Join(dir, name), "")
 		}
 		if got := IsCourse(dir); got != want {

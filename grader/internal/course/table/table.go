@@ -300,8 +300,7 @@ func firstRows(text string, separator rune, n int) []Row {
 // An unclosed quotation mark is an error, because it would swallow the following rows.
 func parse(text string, separator rune, n int) ([]Row, error) {
 	rows, err := parseAll(text, separator, n, false)
-	var parseErr *csv.ParseError
-	if !errors.As(err, &parseErr) {
+	if _, ok := errors.AsType[*csv.ParseError](err); !ok {
 		return rows, err
 	}
 

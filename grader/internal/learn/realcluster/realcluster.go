@@ -202,7 +202,7 @@ func changedFiles(folder map[string]string) []string {
 func updatedReadmes(folder map[string]string) map[string]string {
 	updated := make(map[string]string)
 	for name, readme := range Readmes() {
-		for _, section := range strings.Split(folder[name], heading) {
+		for section := range strings.SplitSeq(folder[name], heading) {
 			if hasHash(OutdatedHashes[name], section) {
 				updated[name] = strings.Replace(folder[name], heading+section, readme.Section, 1)
 			}

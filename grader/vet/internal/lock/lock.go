@@ -232,8 +232,8 @@ func (r *Result) addUnlocked(set map[string]bool, n ast.Node) {
 // HasMutex reports whether s has a field that is a mutex or a pointer to a mutex. The checks assume that a struct with
 // a mutex is shared between goroutines.
 func HasMutex(s *types.Struct) bool {
-	for i := range s.NumFields() {
-		t := s.Field(i).Type()
+	for field := range s.Fields() {
+		t := field.Type()
 		if p, ok := t.Underlying().(*types.Pointer); ok {
 			t = p.Elem()
 		}

@@ -142,7 +142,7 @@ func (r *reader) signed(bits int) int64 {
 
 // skip skips a LEB128 of at most 64 bits.
 func (r *reader) skip() {
-	for i := 0; i < 10; i++ {
+	for range 10 {
 		if r.byte() < 0x80 {
 			return
 		}
