@@ -76,14 +76,14 @@ export function build() {
   assembleSite(join(outDir, 'site'));
 }
 
-/** Returns the Worker's modules in the format of Miniflare's `modules` option, with the entry point first. */
-export function workerModules(folder, entry = 'entry.mjs') {
+/** Returns the modules of the Worker in `folder`, as a manifest for Miniflare. */
+export function readManifest(folder = join(outDir, 'worker'), mainModule = 'entry.mjs') {
   const files = readdirSync(folder).filter((f) => /\.(mjs|js|wasm)$/.test(f));
-  return [entry, ...files.filter((f) => f !== entry)].map((f) => ({
-    type: f.endsWith('.wasm') ? 'CompiledWasm' : 'ESModule',
-    path: join(folder, f),
-    contents: f.endsWith('.wasm') ? readFileSync(join(folder, f)) : readFileSync(join(folder, f), 'utf8'),
-  }));
+  const read = (f) =>
+    f.endsWith('.wasm')
+      ? { type: 'wasm', contents: readFileSync(join(folder, f)) }
+      : { type: 'esm', contents: readFileSync(join(folder, f), 'utf8') };
+  return { mainModule, modules: Object.fromEntries(files.map((f) => [f, read(f)])) };
 }
 
 /** Reads the deployed Worker's settings from wasm/edge/wrangler.toml, so that the local Worker can use them too. */
@@ -107,51 +107,62 @@ function readWranglerSettings() {
   };
 }
 
-const forwardOutput = (stdout, stderr) => {
-  stdout.pipe(process.stdout);
-  stderr.pipe(process.stderr);
-};
-
 /**
- * Serves the Worker and the website in workerd. It listens on loopback only and contacts no external service.
- * - `persist` is a folder in which to keep the stored runs, or false to discard them.
- * - `limits` overrides rate limits of wrangler.toml, by name.
- * - `stdio` receives workerd's stdout and stderr streams.
- * - `worker` replaces the Worker's modules.
+ * Serves a Worker in workerd. It listens on loopback only and contacts no external service.
+ * - `config` describes the Worker, in Miniflare's format.
+ * - `persist` is a folder in which to keep the stored data. Without it, the data is discarded.
+ * - `onLog` receives each message that workerd or the Worker logs.
  */
-export async function startEdge({
-  port = 0,
-  persist = false,
-  limits = {},
-  stdio = forwardOutput,
-  worker = workerModules(join(outDir, 'worker')),
-} = {}) {
+export async function startWorker(config, { port = 0, persist = '', onLog = console.error } = {}) {
   const { Miniflare, Log, LogLevel } = await import('miniflare');
-  const s = readWranglerSettings();
+  const { compatibilityDate } = readWranglerSettings();
   const mf = new Miniflare({
     host: '127.0.0.1',
     port,
     cf: false,
     telemetry: { enabled: false },
     log: new Log(LogLevel.ERROR),
-    handleRuntimeStdio: stdio,
-    compatibilityDate: s.compatibilityDate,
-    modules: worker,
-    modulesRoot: join(outDir, 'worker'),
-    kvNamespaces: ['RUNS'],
-    kvPersist: persist,
-    ratelimits: { ...s.limits, ...limits },
-    bindings: { LIFETIME_DAYS: s.days },
+    handleStructuredLogs: ({ message }) => onLog(message),
+    resourcePersistencePath: persist || undefined,
+    workers: [{ config: { name: 'worker', compatibilityDate, ...config } }],
+  });
+  return { url: (await mf.ready).href, mf, close: () => mf.dispose() };
+}
+
+/**
+ * Serves our Worker and the website. Besides the options of `startWorker`, it has these:
+ * - `limits` overrides rate limits of wrangler.toml, by name.
+ * - `manifest` replaces the Worker's modules.
+ */
+export async function startEdge({
+  limits = {},
+  manifest = readManifest(),
+  port = 0,
+  persist = '',
+  onLog = console.error,
+} = {}) {
+  const s = readWranglerSettings();
+  const rateLimits = Object.entries({ ...s.limits, ...limits }).map(([name, limit]) => [
+    name,
+    { type: 'rate-limit', namespace: limit.namespace_id, simple: limit.simple },
+  ]);
+  const config = {
+    manifest,
+    env: {
+      ASSETS: { type: 'assets' },
+      LIFETIME_DAYS: { type: 'json', value: s.days },
+      RUNS: { type: 'kv', id: 'RUNS' },
+      ...Object.fromEntries(rateLimits),
+    },
     assets: {
       directory: join(outDir, 'site'),
-      binding: 'ASSETS',
-      routerConfig: { has_user_worker: true, static_routing: { user_worker: s.workerRoutes } },
-      assetConfig: { has_static_routing: true, html_handling: s.html, not_found_handling: s.notFound },
+      hasUserWorker: true,
+      runWorkerFirst: s.workerRoutes,
+      htmlHandling: s.html,
+      notFoundHandling: s.notFound,
     },
-  });
-
-  const url = (await mf.ready).href;
-  return { url, mf, days: s.days, limits: s.limits, close: () => mf.dispose() };
+  };
+  return { ...(await startWorker(config, { port, persist, onLog })), days: s.days, limits: s.limits };
 }
 
 if (process.argv[1] && import.meta.filename === resolve(process.argv[1])) {

@@ -10,7 +10,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
-const VERSION = '13.5.0';
+const VERSION = '13.9.1';
 const PAGES = ['', 'playground/', 'lessons/03-majority/', 'zh/lessons/10-divergence/'];
 const FLAGS =
   '--headless --no-sandbox --disable-gpu --disable-quic --no-first-run --disable-background-networking --disable-component-update --disable-sync';

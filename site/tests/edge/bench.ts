@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildWorker, startEdge, workerModules } from '../../scripts/edge.mjs';
+import { buildWorker, readManifest, startEdge, startWorker } from '../../scripts/edge.mjs';
 import { sampleRun, send } from './worker.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 200);
@@ -14,16 +14,7 @@ const MAX_SLOWDOWN = 2;
 
 const folder = join(mkdtempSync(`${tmpdir()}/raftlab-hello-`), 'worker');
 buildWorker(folder, './wasm/edge/testdata/hello');
-const { Miniflare } = await import('miniflare');
-const hello = new Miniflare({
-  host: '127.0.0.1',
-  port: 0,
-  cf: false,
-  telemetry: { enabled: false },
-  compatibilityDate: '2026-07-01',
-  modules: workerModules(folder, 'worker.mjs') as never,
-  modulesRoot: folder,
-});
+const hello = await startWorker({ manifest: readManifest(folder, 'worker.mjs') });
 
 const highLimit = { simple: { limit: 1_000_000, period: 60 as const } };
 const edge = await startEdge({
@@ -33,13 +24,12 @@ const edge = await startEdge({
 const run = sampleRun().run;
 const { id, link } = (await (await send(edge.url, run)).json()) as { id: string; link: string };
 const routes: Record<string, () => Promise<Response>> = {
-  'hello world': () => fetch(helloURL),
+  'hello world': () => fetch(hello.url),
   'GET /s/ID': () => fetch(edge.url.slice(0, -1) + link, { redirect: 'manual' }),
   'GET /api/runs/ID': () => fetch(`${edge.url}api/runs/${id}`),
   'POST /api/runs': () => send(edge.url, run),
   'a file': () => fetch(`${edge.url}share.json`),
 };
-const helloURL = (await hello.ready).href;
 
 const times = new Map(Object.keys(routes).map((r) => [r, [] as number[]]));
 // The first 20 rounds are a warm-up.
@@ -69,6 +59,6 @@ for (const [name, list] of times) {
 console.log(`slowest dynamic route: ${worst.toFixed(2)} times hello world, at most ${MAX_SLOWDOWN}`);
 
 await edge.close();
-await hello.dispose();
+await hello.close();
 rmSync(join(folder, '..'), { recursive: true });
 process.exit(worst <= MAX_SLOWDOWN ? 0 : 1);

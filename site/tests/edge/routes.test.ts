@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { outDir, startEdge, workerModules } from '../../scripts/edge.mjs';
+import { outDir, readManifest, startEdge } from '../../scripts/edge.mjs';
 import { headersOf, parseHeadersFile } from '../../scripts/headers.mjs';
 import { publishedPath } from '../../scripts/large-files.ts';
 import { ENGINE_VERSION } from '../../src/cluster/share.ts';
@@ -551,17 +551,13 @@ test('if the Go program cannot start or crashes, routes answer 503 "busy" and st
       ),
     ],
   ] as const) {
-    const worker = workerModules(`${outDir}/worker`).map((m) =>
-      m.type === 'CompiledWasm' ? { ...m, contents: Buffer.from(module) } : m,
-    );
+    const manifest = readManifest();
+    manifest.modules['app.wasm'] = { type: 'wasm', contents: Buffer.from(module) };
     let output = '';
     const broken = await startEdge({
-      worker,
-      stdio: (stdout, stderr) => {
-        for (const s of [stdout, stderr])
-          s.on('data', (d: unknown) => {
-            output += String(d);
-          });
+      manifest,
+      onLog: (message: string) => {
+        output += message;
       },
     });
 

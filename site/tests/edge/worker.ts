@@ -1,5 +1,5 @@
 // Helpers for testing the Cloudflare Worker that stores shared runs: sample uploads, and access to its store.
-import { outDir, startEdge, workerModules } from '../../scripts/edge.mjs';
+import { readManifest, startEdge } from '../../scripts/edge.mjs';
 import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import { SCRIPT_TYPE, TRACE_TYPE } from '../../src/cluster/short.ts';
 import { runNative } from '../unit/engine.ts';
@@ -45,18 +45,13 @@ export async function withoutGo(): Promise<{
   ask: (path: string, init?: RequestInit) => Promise<number>;
   close: () => Promise<void>;
 }> {
-  const entry = workerModules(`${outDir}/worker`).filter((m) => m.path.endsWith('/entry.mjs'));
-  const edge = await startEdge({
-    worker: [
-      ...entry,
-      {
-        type: 'ESModule',
-        path: `${outDir}/worker/worker.mjs`,
-        contents:
-          'globalThis.Go = class { async run() {} }; export default { fetch: async () => new Response("Go is asked", { status: 418 }) }',
-      },
-    ],
-  });
+  const manifest = readManifest();
+  manifest.modules['worker.mjs'] = {
+    type: 'esm',
+    contents:
+      'globalThis.Go = class { async run() {} }; export default { fetch: async () => new Response("Go is asked", { status: 418 }) }',
+  };
+  const edge = await startEdge({ manifest });
   return {
     ask: async (path, init = {}) => {
       const r = await fetch(edge.url + path, { redirect: 'manual', ...init });

@@ -9,7 +9,7 @@ import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { startEdge } from '../../scripts/edge.mjs';
+import { startEdge, startWorker } from '../../scripts/edge.mjs';
 import { TEST_ALL } from '../cases.ts';
 import { openStore, SCRIPT_TYPE, sampleRun, send, TRACE_TYPE } from '../edge/worker.ts';
 
@@ -19,7 +19,7 @@ const CONCURRENCY = 4;
 const TIMEOUT_MS = 600_000;
 const good = sampleRun();
 let edge: Awaited<ReturnType<typeof startEdge>>;
-let control: import('miniflare').Miniflare;
+let control: Awaited<ReturnType<typeof startWorker>>;
 let controlURL: URL;
 
 // Reuse connections, as browsers do. If the Worker responds before it has read a request's body, the next request on
@@ -29,36 +29,25 @@ let controlURL: URL;
 const agent = new Agent({ keepAlive: true, timeout: 1000 });
 
 /** Discards the output of workerd, which logs each malformed request at length. */
-const discardOutput = (...streams: import('node:stream').Readable[]): void => {
-  for (const s of streams) s.resume();
-};
+const discardOutput = (): void => {};
 
 before(async () => {
   const highLimit = { simple: { limit: 1_000_000, period: 60 as const } };
   // Raise the rate limits, so that every request reaches the parsers. routes.test.ts tests the limits.
   edge = await startEdge({
-    stdio: discardOutput,
+    onLog: discardOutput,
     limits: { WRITES: { namespace_id: '1', ...highLimit }, READS: { namespace_id: '2', ...highLimit } },
   });
 
-  const { Miniflare, Log, LogLevel } = await import('miniflare');
-  control = new Miniflare({
-    host: '127.0.0.1',
-    port: 0,
-    cf: false,
-    telemetry: { enabled: false },
-    compatibilityDate: '2026-07-01',
-    log: new Log(LogLevel.NONE),
-    handleRuntimeStdio: discardOutput,
-    modules: true,
-    script: 'export default { fetch: () => new Response("reached") }',
-  });
-  controlURL = await control.ready;
+  const contents = 'export default { fetch: () => new Response("reached") }';
+  const manifest = { mainModule: 'control.mjs', modules: { 'control.mjs': { type: 'esm', contents } } };
+  control = await startWorker({ manifest }, { onLog: discardOutput });
+  controlURL = new URL(control.url);
 });
 after(async () => {
   agent.destroy();
   await edge?.close();
-  await control?.dispose();
+  await control?.close();
 });
 
 let state = 42;
