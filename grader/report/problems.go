@@ -248,6 +248,7 @@ func (r *Report) explainProblem(res *grader.Result, p ranking.Problem) {
 		r.writeFailureWords(res, p)
 		r.writeRelatedRace(res, p.Example.Failure)
 		r.writeBrief(p.Example)
+		r.writeCommand(r.localize(logLabel), r.logCommand(p.Example))
 		return
 	}
 

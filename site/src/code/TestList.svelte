@@ -159,7 +159,7 @@
     {/key}
   {/if}
   {#if log && (failure || expanded)}
-    <div class="actions"><LogButton {lang} source={log} /></div>
+    <div class="actions"><LogButton {lang} source={log} looksLikeLink /></div>
   {/if}
 </div>
 <ProblemList {lang} {problems} shownTest={shownName} busy={!grading.races} {ongo} onshow={choose} {onrun} />

@@ -5,12 +5,18 @@
   import type { LogSource } from './runLog.ts';
   import SideDialog from './SideDialog.svelte';
 
-  let { lang, source }: { lang: Lang; source: LogSource } = $props();
+  let {
+    lang,
+    source,
+    looksLikeLink = false,
+  }: { lang: Lang; source: LogSource; looksLikeLink?: boolean } = $props();
   const m = $derived(logMessages(lang));
   let isOpen = $state(false);
 </script>
 
-<button type="button" aria-haspopup="dialog" onclick={() => (isOpen = true)}>{m.wholeLog}</button>
+<button type="button" class:link={looksLikeLink} aria-haspopup="dialog" onclick={() => (isOpen = true)}>
+  {m.wholeLog}
+</button>
 {#if isOpen}
   <SideDialog title={m.wholeLog} closeLabel={m.close} onclose={() => (isOpen = false)}>
     <div class="content">
