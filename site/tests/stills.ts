@@ -169,7 +169,7 @@ async function copySvg(svg: SVGSVGElement, size: typeof STILL_SIZE): Promise<str
 
   // The player draws some parts a few frames later than others, so wait until the picture has stopped changing.
   let body = '';
-  for (let stableFrames = 0; stableFrames < 4; ) {
+  for (let stableFrames = 0; stableFrames < 4;) {
     await new Promise(requestAnimationFrame);
     const latest = svg.innerHTML;
     const isAnimating = svg.getAnimations({ subtree: true }).length > 0;

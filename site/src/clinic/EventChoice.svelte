@@ -21,7 +21,7 @@
   /** The index of the open event, or -1. */
   let open = $state(-1);
   /** The indexes of the wrong events that the learner has submitted. */
-  let tried = $state<number[]>([]);
+  const tried = $state<number[]>([]);
   let root: HTMLElement;
 
   function toggle(i: number): void {

@@ -33,7 +33,7 @@
   let ready = $state(false);
   let pageIndex = $state(0);
   /** Element i is true if the learner left page i with "Next". This is not stored across reloads. */
-  let pagesRead = $state<boolean[]>([]);
+  const pagesRead = $state<boolean[]>([]);
   /** Returns the IDs of a page's required tasks and questions that the learner has solved. */
   const solvedOn = (page: Page): string[] => page.required.filter((id) => storedProgress.isDone(lesson, id));
   const requiredCount = $derived(pages.flatMap((s) => s.required).length);

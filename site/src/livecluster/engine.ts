@@ -104,7 +104,7 @@ export class ProgramEngine implements Engine {
 
     this.preparing = true;
     try {
-      for (let reached = -1; reached !== this.playheadTime && !this.closed; ) {
+      for (let reached = -1; reached !== this.playheadTime && !this.closed;) {
         if (this.priorityCalls === 0) {
           const until = this.playheadTime;
           const caughtUp = await callLiveCluster<boolean>(this.worker, {

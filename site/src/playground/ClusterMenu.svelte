@@ -34,7 +34,7 @@
   // The inputs of the network section: the two ends of a link, and each node's side of a partition.
   let from = $state(0);
   let to = $state(1);
-  let inFirstGroup = $state<boolean[]>([]);
+  const inFirstGroup = $state<boolean[]>([]);
 
   const model = $derived(session.model);
   const kind = $derived(session.initialScript.kind);

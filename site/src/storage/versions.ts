@@ -19,15 +19,7 @@ export interface Snapshot {
  * All others are the code from just before something replaced it.
  */
 export type Reason =
-  | 'run'
-  | 'unsaved'
-  | 'import'
-  | 'reset'
-  | 'restore'
-  | 'remove'
-  | 'edit'
-  | 'deletion'
-  | 'otherTab';
+  'run' | 'unsaved' | 'import' | 'reset' | 'restore' | 'remove' | 'edit' | 'deletion' | 'otherTab';
 
 /**
  * The reason why a check didn't pass although no test failed. Either its second stage has no result ('unfinished'), or

@@ -5,7 +5,7 @@ import type { Edit } from '../grader/api.ts';
 /** Converts a UTF-8 byte offset in `text` to a UTF-16 offset. */
 export function toUtf16Offset(text: string, bytes: number): number {
   let i = 0;
-  for (let n = 0; i < text.length && n < bytes; ) {
+  for (let n = 0; i < text.length && n < bytes;) {
     const c = text.codePointAt(i)!;
     n += c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
     i += c < 0x10000 ? 1 : 2;

@@ -106,8 +106,7 @@ export interface Verdict extends CompiledProgram {
  * must come from a verdict on the same files.
  */
 export type GradingInput =
-  | { files: Files; reusesRuns?: boolean; started?: StartedRuns }
-  | { wasm: Uint8Array };
+  { files: Files; reusesRuns?: boolean; started?: StartedRuns } | { wasm: Uint8Array };
 
 export type TestSelection = Pick<
   GradingOptions,

@@ -44,7 +44,7 @@ async function timeEdit(n: number): Promise<number> {
   const begin = performance.now();
   await waitForNewRun(page, () => page.keyboard.insertText(`\nfunc init() { time.Sleep(-${n + 1}) }`));
   await page.locator('.clock').evaluate(async (clock) => {
-    for (const was = clock.textContent; clock.textContent === was; ) await new Promise(requestAnimationFrame);
+    for (const was = clock.textContent; clock.textContent === was;) await new Promise(requestAnimationFrame);
   });
   return (performance.now() - begin) / 1000;
 }

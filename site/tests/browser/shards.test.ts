@@ -69,7 +69,7 @@ test('the picture and the table show where each shard is, also while it moves', 
 
   /** Jumps through the events of this kind until a caption matches `text`. Returns the first captured substring. */
   const jumpTo = async (kind: string, text: RegExp): Promise<string> => {
-    for (let said = (await page.locator('.caption').textContent())!.trim(); ; ) {
+    for (let said = (await page.locator('.caption').textContent())!.trim(); ;) {
       await page.selectOption('select.jump', kind);
       await page.waitForFunction(
         (last) => document.querySelector('.caption')!.textContent!.trim() !== last,
