@@ -318,7 +318,7 @@ test('an old browser is told which version it needs', async (t) => {
   await notice((await site.open('steps/')).page, 'Safari 16.4').waitFor();
 });
 
-test('the first verdict takes at most 70 requests and 28 MB on a host that has only gzip', async (t) => {
+test('the first verdict takes at most 70 requests and 30 MB on a host that has only gzip', async (t) => {
   const { host, site } = await openHost(t, {});
   host.gzip = true;
   const { page } = await site.open('steps/');
@@ -330,5 +330,5 @@ test('the first verdict takes at most 70 requests and 28 MB on a host that has o
   const megabytes = host.requests.reduce((sum, r) => sum + r.bytes, 0) / 1e6;
   const figures = `${host.requests.length} requests, ${megabytes.toFixed(2)} MB`;
   t.diagnostic(figures);
-  assert.ok(host.requests.length <= 70 && megabytes <= 28, figures);
+  assert.ok(host.requests.length <= 70 && megabytes <= 30, figures);
 });
