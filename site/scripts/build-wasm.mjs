@@ -12,7 +12,8 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const out = `${root}site/public/wasm/`;
 mkdirSync(out, { recursive: true });
 
-const env = { ...process.env, GOOS: 'js', GOARCH: 'wasm', GOTOOLCHAIN: 'local' };
+// Every lesson downloads this module, and encoding/json's older implementation makes it 60 kB smaller.
+const env = { ...process.env, GOOS: 'js', GOARCH: 'wasm', GOTOOLCHAIN: 'local', GOEXPERIMENT: 'nojsonv2' };
 execFileSync('go', ['build', '-trimpath', '-ldflags=-s -w', '-o', `${out}cluster.wasm`, './wasm/cluster'], {
   cwd: root,
   env,
