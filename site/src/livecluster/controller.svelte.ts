@@ -28,6 +28,12 @@ import { callLiveCluster, ProgramEngine } from './engine.ts';
 import { type GuidedScenario, ScenarioRunner } from './guidedScenario.svelte.ts';
 import { firstDifference, type ProgramModel, TIME_TOLERANCE_NS } from './model.ts';
 
+/**
+ * The seed of all guided scenarios. With our solutions, it lets each scenario reach its result, which a split vote
+ * could prevent. Another Go release gives other runs, and may need another seed.
+ */
+const GUIDED_SEED = 4;
+
 /** The localStorage key for the learner's answers to questions such as "Which field is the log?". */
 const VARIABLES_STORAGE_KEY = 'raftlab-variables';
 /** When a scenario is replayed after a code edit, the replay ends at most this long after the last action. */
@@ -352,7 +358,7 @@ export class ClusterController {
     const empty = await callLiveCluster<LiveScenario>(this.worker, {
       op: 'new',
       servers: scenario.servers,
-      seed: 1,
+      seed: GUIDED_SEED,
     });
 
     const plainRun = await this.runScenario(program, empty, 0);
