@@ -15,7 +15,7 @@ import (
 const (
 	mapGroup     = 16 // in a map: the pointer to its data; the next word is the number of tables, or 0 for a single group
 	mapGroupSize = 8  // number of entries in a group
-	mapGroupSpan = 80 // in a map type: the group size, followed by the slot size, the element offset and the flags
+	mapGroupSpan = 80 // in a map type: the group size, followed by the other fields of a mapLayout
 	indirectKey  = 4  // flag: slots hold pointers to the keys
 	indirectElem = 8  // flag: slots hold pointers to the elements
 	tableGroups  = 16 // in a map's table: the pointer to the groups, followed by their number minus 1
@@ -27,15 +27,33 @@ const (
 	maxTableGroups = 128 // Go splits a table that would be larger
 )
 
-// A mapLayout describes how a map type stores its entries.
-type mapLayout struct{ groupSize, slotSize, elemOffset, flags uint64 }
+// A mapLayout describes how a map type stores its entries. In a group, key i is at the offset keys + i*keyStride, and
+// its element is at elems + i*elemStride.
+type mapLayout struct {
+	groupSize, flags  uint64
+	keys, keyStride   uint64
+	elems, elemStride uint64
+}
 
+// mapLayout reads the fields that follow the group size in a map type. They depend on the Go release that compiled the
+// server:
+//
+//	until Go 1.26:  SlotSize, ElemOff, Flags
+//	since Go 1.27:  KeysOff, KeyStride, ElemsOff, ElemStride, ElemOff, Flags
 func (m memory) mapLayout(t uint64) mapLayout {
+	field := func(i uint64) uint64 { return uint64(m.integer(t+mapGroupSpan+i*wordSize, 4)) }
+
+	// KeysOff is always the size of the control bytes, and ElemsOff is never smaller. A SlotSize can be 8 too, but such
+	// a slot has no room for a key and a pointer, so its Flags are below indirectElem.
+	if field(1) == mapGroupSize && field(3) >= indirectElem {
+		return mapLayout{
+			groupSize: field(0), flags: field(6),
+			keys: field(1), keyStride: field(2), elems: field(3), elemStride: field(4),
+		}
+	}
 	return mapLayout{
-		groupSize:  m.word(t + mapGroupSpan),
-		slotSize:   m.word(t + mapGroupSpan + wordSize),
-		elemOffset: m.word(t + mapGroupSpan + 2*wordSize),
-		flags:      uint64(m.integer(t+mapGroupSpan+3*wordSize, 4)),
+		groupSize: field(0), flags: field(3),
+		keys: mapGroupSize, keyStride: field(1), elems: mapGroupSize + field(2), elemStride: field(1),
 	}
 }
 
@@ -87,8 +105,8 @@ func (m memory) slots(l mapLayout, group uint64) iter.Seq2[uint64, uint64] {
 				continue
 			}
 
-			key := group + mapGroupSize + i*l.slotSize
-			elem := key + l.elemOffset
+			key := group + l.keys + i*l.keyStride
+			elem := group + l.elems + i*l.elemStride
 			if l.flags&indirectKey != 0 {
 				key = m.word(key)
 			}

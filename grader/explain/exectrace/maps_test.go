@@ -3,6 +3,7 @@ package exectrace
 import (
 	"reflect"
 	"testing"
+	"unsafe"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -20,10 +21,47 @@ func smallMap(keys ...uint64) plainMemory {
 	return words(append(m, slots...)...)
 }
 
+// intToInt is the layout of a map[int]int.
+var intToInt = mapLayout{groupSize: 136, keys: 8, keyStride: 16, elems: 16, elemStride: 16}
+
+func TestMapTypesOfEachGoRelease(t *testing.T) {
+	smallSlots := mapLayout{groupSize: 72, keys: 8, keyStride: 8, elems: 12, elemStride: 8}
+	largeElems := mapLayout{groupSize: 136, flags: indirectElem, keys: 8, keyStride: 16, elems: 16, elemStride: 16}
+	for _, c := range []struct {
+		name   string
+		fields []uint64 // from the group size on
+		want   mapLayout
+	}{
+		{"map[int]int in Go 1.26", []uint64{136, 16, 8, 0}, intToInt},
+		{"map[int]int in Go 1.27", []uint64{136, 8, 16, 16, 16, 8, 0}, intToInt},
+		{"map[int32]int32 in Go 1.26", []uint64{72, 8, 4, 0}, smallSlots},
+		{"map[int32]int32 in Go 1.27", []uint64{72, 8, 8, 12, 8, 4, 0}, smallSlots},
+		{"map[int][200]byte in Go 1.26", []uint64{136, 16, 8, indirectElem}, largeElems},
+		{"map[int][200]byte in Go 1.27", []uint64{136, 8, 16, 16, 16, 8, indirectElem}, largeElems},
+	} {
+		m := memory{words(append(make([]uint64, mapGroupSpan/wordSize), c.fields...)...)}
+		if got := m.mapLayout(wordSize); got != c.want {
+			t.Errorf("%s: got %+v, want %+v", c.name, got, c.want)
+		}
+	}
+}
+
+// The other tests make up their memory. This one notices if a new Go release describes its maps in another way.
+func TestMapTypeOfTheInstalledGo(t *testing.T) {
+	if unsafe.Sizeof(0) != wordSize {
+		t.Skip("WebAssembly has 64-bit words")
+	}
+	const size = mapGroupSpan/wordSize + 7
+	descriptor := (*[size]uint64)(reflect.ValueOf(reflect.TypeFor[map[int]int]()).UnsafePointer())
+	if got := (memory{words(descriptor[:]...)}).mapLayout(wordSize); got != intToInt {
+		t.Errorf("got %+v, want %+v", got, intToInt)
+	}
+}
+
 func TestALogInAMapIsReadInTheOrderOfItsIndexes(t *testing.T) {
 	c := &cell{
 		listRoute: route{0}, valueRoute: route{0}, kind: reflect.Int, size: wordSize, keySize: wordSize,
-		layout: mapLayout{groupSize: mapGroupSize * (1 + 2*wordSize), slotSize: 2 * wordSize, elemOffset: wordSize},
+		layout: intToInt,
 	}
 	for _, step := range []struct {
 		name    string
