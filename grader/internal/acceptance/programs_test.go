@@ -257,7 +257,7 @@ func unfinishedServices() []fixture {
 			noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing").
 			withPassingTests("recovery/group_down", "recovery/sweep_outage"),
 		unfinishedFixture("shardkv-2025", noFencing, "fencing").
-			withPassingTests("fencing/returns", "fencing/clerks", "fencing/sweep_late"),
+			withPassingTests("fencing/returns", "fencing/clerks", "fencing/clerks_unreliable", "fencing/sweep_late"),
 	}
 }
 
