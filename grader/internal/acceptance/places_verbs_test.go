@@ -49,8 +49,8 @@ func (t rawTrace) checkPlace(p grader.Place) error {
 	return err
 }
 
-// candidatesFor returns the positions at p's time. A send that still waits began earlier, so for that it adds the last
-// statement of each goroutine.
+// candidatesFor returns the positions at p's time. A send that still waits began earlier, so for that it adds the
+// statement at which each goroutine stood when that time began. The send may end in the same instant.
 func (t rawTrace) candidatesFor(p grader.Place) (positions []int) {
 	from, to := t.Since(p.Time-sim.Microsecond), t.Since(p.Time+sim.Microsecond)
 	for at := from; at < to; at++ {
@@ -61,7 +61,7 @@ func (t rawTrace) candidatesFor(p grader.Place) (positions []int) {
 	}
 
 	last := map[int32]int{}
-	for at := range to {
+	for at := range from {
 		s := t.ran(at)
 		if s == nil {
 			continue
