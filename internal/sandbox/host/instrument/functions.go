@@ -92,9 +92,9 @@ func ReadSymbols(wasm []byte) (*Symbols, error) {
 		return nil, err
 	}
 
-	offsets := s.table.functions(len(m.types))
+	offsets := s.table.descriptors(m)
 	for i := m.imports; i < m.imports+len(m.types); i++ {
-		s.Functions = append(s.Functions, Function{offset: offsets[m.names[i]]})
+		s.Functions = append(s.Functions, Function{offset: offsets[i]})
 	}
 
 	if !s.findFuncdataBase() {

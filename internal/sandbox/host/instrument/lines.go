@@ -92,9 +92,24 @@ func (t lineTable) stringAt(at int) string {
 	return string(b)
 }
 
+// descriptors maps the index of each of m's functions to the offset of its descriptor, if it has one.
+//
+// Several functions can have the same name, such as the copies of a closure whose parent was inlined in two places. The
+// module and the table list them in the same order.
+func (t lineTable) descriptors(m *module) map[int]int {
+	unused := t.functions(len(m.types))
+	offsets := map[int]int{}
+	for i := m.imports; i < m.imports+len(m.types); i++ {
+		if list := unused[m.names[i]]; len(list) > 0 {
+			offsets[i], unused[m.names[i]] = list[0], list[1:]
+		}
+	}
+	return offsets
+}
+
 // functions maps function names to the offsets of their descriptors. It reads at most `limit` functions. The names are
 // spelled as in the module's name section, where "raft.(*Raft).Start" is "raft.__Raft_.Start".
-func (t lineTable) functions(limit int) map[string]int {
+func (t lineTable) functions(limit int) map[string][]int {
 	mangle := func(r rune) rune {
 		switch {
 		case r == '.', '0' <= r && r <= '9', 'a' <= r && r <= 'z', 'A' <= r && r <= 'Z':
@@ -103,11 +118,12 @@ func (t lineTable) functions(limit int) map[string]int {
 		return '_'
 	}
 
-	all := map[string]int{}
+	all := map[string][]int{}
 	list := t.intAt(tableFunctions)
 	for i := range min(t.intAt(tableCount), limit) {
 		f := list + t.intAt(list+8*i+4)
-		all[strings.Map(mangle, t.stringAt(t.intAt(tableNames)+t.intAt(f+functionName)))] = f
+		name := strings.Map(mangle, t.stringAt(t.intAt(tableNames)+t.intAt(f+functionName)))
+		all[name] = append(all[name], f)
 	}
 	return all
 }

@@ -86,10 +86,10 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 		return nil, nil, err
 	}
 
-	offsets := table.functions(len(p.types))
+	offsets := table.descriptors(m)
 	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
 		name := p.names[i]
-		f, known := offsets[name]
+		f, known := offsets[i]
 		_, inKit, _ := strings.Cut(name, kitGuest)
 		kitProbe, hasKitProbe := kitProbes[inKit]
 		switch first := table.lines(f, 1); {
