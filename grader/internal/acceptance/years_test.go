@@ -535,6 +535,10 @@ func TestGoTestProblems(t *testing.T) {
 		{"vet: another package", files{"src/labrpc/log.go": `package labrpc; import "fmt"; var _ = fmt.Sprintf("%d")`}, ""},
 		{"vet: check that go test skips", files{mine: raft + `import "sync"; func f(mu sync.Mutex) {}`}, ""},
 		{"vet: check of a later Go", files{mine: raft + `import "fmt"; func f(s string) { fmt.Printf(s) }`}, ""},
+		{"vet: check that only a later x/tools has", files{
+			"src/go.mod": strings.Replace(goMod, "1.22", "1.27", 1),
+			mine:         raft + `import "fmt"; func f(n *int) string { return fmt.Sprintf("%d", n) }`,
+		}, ""},
 		{"no cycle in an external test", files{
 			test: `package raft_test; import _ "6.5840/mine"`, "src/mine/mine.go": `package mine; import _ "6.5840/raft1"`,
 		}, ""},

@@ -5,6 +5,9 @@ package gotest
 
 import (
 	"go/types"
+	"go/version"
+	"maps"
+	"slices"
 
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/analysis/checker"
@@ -44,6 +47,26 @@ const oldestVet = 26
 // runVet returns the findings in the tested package. It analyzes the imported packages too, but only to learn which of
 // their functions take a format like fmt.Printf.
 func runVet(release string, tested submission.Typed, imported []submission.Typed) []types.Error {
+	// In a file for Go 1.27, our version of printf rejects %d for a pointer, but the "go vet" of Go 1.27 doesn't.
+	others := slices.DeleteFunc(analyzers(release), func(a *analysis.Analyzer) bool { return a == printf.Analyzer })
+	return slices.Concat(
+		analyze([]*analysis.Analyzer{printf.Analyzer}, atMostVersion(tested, "go1.26"), imported),
+		analyze(others, tested, imported))
+}
+
+// atMostVersion returns p as if none of its files asked for a Go version after `newest`.
+func atMostVersion(p submission.Typed, newest string) submission.Typed {
+	p.Info = new(*p.Info)
+	p.Info.FileVersions = maps.Clone(p.Info.FileVersions)
+	for file, v := range p.Info.FileVersions {
+		if version.Compare(v, newest) > 0 {
+			p.Info.FileVersions[file] = newest
+		}
+	}
+	return p
+}
+
+func analyze(list []*analysis.Analyzer, tested submission.Typed, imported []submission.Typed) []types.Error {
 	loaded := make(map[*types.Package]*packages.Package)
 	add := func(p submission.Typed) *packages.Package {
 		pkg := &packages.Package{
@@ -63,7 +86,7 @@ func runVet(release string, tested submission.Typed, imported []submission.Typed
 		add(p)
 	}
 
-	graph, err := checker.Analyze(analyzers(release), []*packages.Package{add(tested)}, &checker.Options{Sequential: true})
+	graph, err := checker.Analyze(list, []*packages.Package{add(tested)}, &checker.Options{Sequential: true})
 	if err != nil {
 		panic(err) // only an invalid list of analyzers causes an error
 	}
