@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	goroutineHead = regexp.MustCompile(`(?m)^goroutine \d+ .*\[([^\],]+)[^\]]*\]:$`)
+	goroutineHead = regexp.MustCompile(`(?m)^goroutine \d+ .*\[([^\],]+)[^\]]*\](?: \{.*\})?:$`)
 	stackFrame    = regexp.MustCompile(`(?m)^\t(.+\.go):(\d+)`)
 )
 

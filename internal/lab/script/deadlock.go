@@ -23,8 +23,9 @@ type goroutine struct {
 	text  string // header line and stack trace
 }
 
-// goroutineHead matches a header such as "goroutine 12 [chan send]:", and captures the ID and the state.
-var goroutineHead = regexp.MustCompile(`(?m)^goroutine (\d+) .*\[([^\],]+)[^\]]*\]:$`)
+// goroutineHead matches a header such as "goroutine 12 [chan send]:", and captures the ID and the state. The labels
+// of package pprof may stand before the colon, as in " {role: applier}".
+var goroutineHead = regexp.MustCompile(`(?m)^goroutine (\d+) .*\[([^\],]+)[^\]]*\](?: \{.*\})?:$`)
 
 // parseDump splits a dump into goroutines.
 func parseDump(dump string) []goroutine {

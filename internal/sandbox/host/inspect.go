@@ -79,7 +79,7 @@ func (s *server) Goroutines() string {
 // pausedByKit matches the top of a goroutine's stack if the kit has paused it. Dump hides the kit's frames, so the
 // pause would look like a Sleep or a select in the student's code. The submatch is the first frame of the kit.
 var pausedByKit = regexp.MustCompile(
-	`\[(?:sleep|select).*\]:\n(?:(?:runtime\.|time\.Sleep\().*\n.*\n)*(.*/(?:sched\.|guest\.\(\*server\)\.hold\())`)
+	`\[(?:sleep|select).*\].*:\n(?:(?:runtime\.|time\.Sleep\().*\n.*\n)*(.*/(?:sched\.|guest\.\(\*server\)\.hold\())`)
 
 // inspect lets the server's program handle the query f, and then restores the program's earlier state. It returns the
 // program's output, or nil if the server could not answer. If the program reports its fields, inspect stores them in
