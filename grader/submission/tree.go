@@ -59,8 +59,8 @@ func layOut(a *adaptedCode) (*Tree, error) {
 	}
 	t.Files["go.mod"] = fmt.Appendf(nil, "module %s\n\ngo %s\n", l.edition.Module, l.goLine)
 	if l.edition.GoMod == "" {
-		// With GO111MODULE=off, Go combines its newest language version with old run-time defaults. For example, timers
-		// have buffered channels and rand.Seed works, as they did until Go 1.22.
+		// With GO111MODULE=off, Go combines its newest language version with old run-time defaults. For example,
+		// rand.Seed still works.
 		t.Files["go.mod"] = append(t.Files["go.mod"], "\ngodebug default=go1.22\n"...)
 	}
 

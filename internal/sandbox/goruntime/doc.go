@@ -1,4 +1,4 @@
-// Package goruntime lists everything that raftlab needs from the private parts of Go: the runtime symbols that
+// Package goruntime lists the private names of Go that raftlab needs: the runtime symbols that
 // the sandbox uses (symbols.go), the runtime functions that the race detector watches (hooks.go), the names of
 // the runtime's errors in a panic's output (panics.go), and patches of the standard library for native builds and for
 // the debugger (patch.go).
