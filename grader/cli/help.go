@@ -28,7 +28,7 @@ func flagUsages(flags *pflag.FlagSet) string {
 	flags.VisitAll(func(f *pflag.Flag) {
 		value, usage := pflag.UnquoteUsage(f)
 		if f.NoOptDefVal == "" || value == "" || f.Hidden {
-			rows.AddFlag(f)
+			rows.AddFlag(new(*f))
 			return
 		}
 
@@ -36,8 +36,16 @@ func flagUsages(flags *pflag.FlagSet) string {
 		rows.BoolP(f.Name, f.Shorthand, false, alone)
 		rows.Bool(f.Name+"="+value, false, withValue)
 	})
+	rows.VisitAll(func(f *pflag.Flag) {
+		if f.Value.Type() == "bool" {
+			f.Value = plainSwitch{f.Value}
+		}
+	})
 	return rows.FlagUsages()
 }
+
+// plainSwitch hides the method IsBoolFlag of a value, for which pflag would print "[=true|false]" after the flag.
+type plainSwitch struct{ pflag.Value }
 
 // addGroup adds commands to root. The help lists them together under the given title.
 func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
