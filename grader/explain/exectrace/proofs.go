@@ -39,7 +39,18 @@ func (t *Trace) MayBeSkipped(at int) bool {
 	for last+1 < len(t.Marks) && t.Marks[last+1].InBlock {
 		last++
 	}
-	return t.FindInBlock(last, isPastJoin) >= 0
+	return t.FindInBlock(last, isPastJoin) >= 0 && !t.hasNoBranch(s.Parent, last)
+}
+
+// hasNoBranch reports whether the compiler has removed the jump of an if statement, because it can prove the condition.
+// For example, a caller checks that a term is newer, and the inlined becomeFollower checks it again. The condition and
+// the body then share the basic block that ends at the position `last`. They also do if the compiler turns assignments
+// into conditional moves, so the block must end with a call in the body.
+func (t *Trace) hasNoBranch(branch *Statement, last int) bool {
+	final := t.Statement(last)
+	_, isCall := final.Node.(*ast.ExprStmt)
+	hasCondition := t.FindInBlock(last, func(s *Statement) bool { return s == branch }) >= 0
+	return hasCondition && isCall && final.Parent == branch
 }
 
 // onlyLendsLine reports whether s is in the body of an if statement, while its basic block also has the closing brace of

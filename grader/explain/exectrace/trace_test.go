@@ -57,8 +57,34 @@ func TestBlocksGetTheStatementsThatGoDoesNotList(t *testing.T) {
 	}
 }
 
-// A server handles one event with two effects, such as saves (the entries of kind Recorded). It crashes after the
-// first effect. The statement between the two effects must not appear in the trace.
+func TestABranchWithoutAJumpHasRun(t *testing.T) {
+	const source = `package a
+func (rf *Raft) vote(term int) {
+	rf.follow(term)
+}
+func (rf *Raft) follow(term int) {
+	if term > rf.term {
+		rf.term = term
+		rf.persist()
+	}
+}`
+	for _, c := range []struct {
+		name         string
+		block        []int
+		mayBeSkipped bool
+	}{
+		{"the compiler has proven the condition", []int{3, 6, 7, 8}, false},
+		{"a conditional move", []int{3, 6, 7}, true},
+		{"the caller goes on with a line of the branch", []int{7, 8, 3}, true},
+	} {
+		r := NewRecorder(Parse([]File{{Path: "a.go", Compiled: "a.go", Data: []byte(source)}}), 1, sim.Never, 1000)
+		r.ExecuteBlock(0, "a.go", c.block...)
+		if got := r.trace.MayBeSkipped(slices.Index(c.block, 7)); got != c.mayBeSkipped {
+			t.Errorf("%s: MayBeSkipped = %v, want %v", c.name, got, c.mayBeSkipped)
+		}
+	}
+}
+
 func TestTheEndOfAFunctionIsNoPartOfItsLastBranch(t *testing.T) {
 	const source = `package a
 func (rf *Raft) raise(n int) {
@@ -78,6 +104,8 @@ func (rf *Raft) raise(n int) {
 	}
 }
 
+// A server handles one event with two effects, such as saves (the entries of kind Recorded). It crashes after the
+// first effect. The statement between the two effects must not appear in the trace.
 func TestCrashCutsOffTheRestOfAStep(t *testing.T) {
 	r := NewRecorder(parseSource(), 1, sim.Never, 1000)
 	r.pending = []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Ran}, {Kind: Recorded}, {Kind: Idle}}
