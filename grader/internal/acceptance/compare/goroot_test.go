@@ -6,6 +6,7 @@ import (
 	"flag"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -35,9 +36,12 @@ const minGoTests = 900
 
 func TestGoTestsMatchNativeGo(t *testing.T) {
 	tier.Long(t)
+	if _, err := os.Stat(filepath.Join(goroot(t), "test")); err != nil {
+		t.Skip("this test needs a Go installation with its folder test, as from go.dev/dl")
+	}
 	all, err := FromGo(t.Context(), goroot(t))
 	if err != nil {
-		t.Fatalf("this test needs a Go installation with its folder test, as from go.dev/dl: %v", err)
+		t.Fatal(err)
 	}
 
 	match := regexp.MustCompile(*goTests)
