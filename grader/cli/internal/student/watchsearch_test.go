@@ -135,7 +135,7 @@ func TestSearchRetriesAHuntsScript(t *testing.T) {
 	s := watchCopy(t, "example-bug", "election/initial")
 	s.pass()
 	fd := &finder{c: s.c, g: *s.g, f: s.f, program: s.last.program, onShrink: func() {}}
-	found, err := fd.tryHunt(t.Context(), t.Context(), grader.HuntSpec{Seed: 14, First: 14, Scenarios: 1})
+	found, err := fd.tryHunt(t.Context(), t.Context(), grader.HuntSpec{Seed: 21, First: 12, Scenarios: 1})
 	if found == nil {
 		t.Fatalf("no find: %v", err)
 	}
