@@ -226,9 +226,9 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 	if !strings.HasSuffix(last, "runHasFailed") {
 		t.Errorf("the last stop was in %s, want one at the end of the run", last)
 	}
-	if len(handlers) != 3 || strings.Count(strings.Join(handlers, " "), "S2") != 3 {
-		t.Errorf("want stops at both votes and at the wrong step, all on server 2, got %q", handlers)
-	} else if label := regexp.MustCompile(`S2(#\d+)?`); label.FindString(handlers[0]) == label.FindString(handlers[2]) {
+	if len(handlers) != 3 || strings.Count(strings.Join(handlers, " "), "S0") != 3 {
+		t.Errorf("want stops at both votes and at the wrong step, all on server 0, got %q", handlers)
+	} else if label := regexp.MustCompile(`S0(#\d+)?`); label.FindString(handlers[0]) == label.FindString(handlers[2]) {
 		t.Errorf("want different labels before and after the server's crash, got %q", handlers)
 	}
 	if got, want := formatOutcome(out), formatOutcome(s.Sandbox); got != want || out.Run.Behavior != s.Sandbox.Run.Behavior {
