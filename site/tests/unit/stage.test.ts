@@ -35,18 +35,18 @@ function openCase(file: string, editLogs = (logs: LogChange[]) => logs) {
 /** For each case about logs: the commands that light up ("-" if the entry is missing), and then the labels. */
 const FAILURES: Record<string, string> = {
   '05': '- 102 -; S1 index 2: applied 102',
-  '06': '102 103 104 105; S2 index 2 was next, applied index 5',
+  '06': '102 103 104 105; S0 index 2 was next, applied index 5',
   '07': '102 102 -; S1 index 2: accepted 102; nobody applied index 2',
-  '10': '1004 1002 1002; S0 index 2: accepted 1004; S1 index 2: applied 1002',
-  '11': '1018 - -; S0 index 17: applied 1018',
-  '12': '103 102 103; S1 index 2: applied 102; S2 index 2: applied 103',
-  '13': '103 102 103; S1 index 2: applied 102; S2 index 2: applied 103',
-  '14': '102 102 103; S1 index 2: applied 102; S2 index 2: applied 103',
+  '10': '1002 1004 1002; S1 index 2: accepted 1004; S0 index 2: applied 1002',
+  '11': '1003 - -; S0 index 2: applied 1003',
+  '12': '102 103 103; S0 index 2: applied 102; S1 index 2: applied 103',
+  '13': '102 103 103; S0 index 2: applied 102; S1 index 2: applied 103',
+  '14': '102 103 102; S0 index 2: applied 102; S1 index 2: applied 103',
   '15': '1002 - -; S0 index 2: applied 1002',
-  '16': '1003 - 1002; S0 index 2: accepted 1003; S2 index 2: applied 1002',
+  '16': '1002 1003 -; S1 index 2: accepted 1003; S0 index 2: applied 1002',
   '18': 'snapshot 1002; S0 index 1 was next, applied index 2; S0 no snapshot on its disk',
-  '19': '- - 1016 - 1016; S2 index 4: applied 1016',
-  '20': '1002 1003 1002 1003 1003; S3 index 2: applied 1003; S2 index 2: applied 1002',
+  '19': '1016 - 1016 - -; S0 index 4: applied 1016',
+  '20': '1002 1003 1003 1002 1003; S2 index 2: applied 1003; S3 index 2: applied 1002',
 };
 
 for (const file of readdirSync(RUNS)) {
@@ -187,6 +187,6 @@ test('the replay of Figure 8 stops at the wrong commit', () => {
   const commits = keyEventsOf(model).filter((k) => k.kind === 'committed');
   assert.deepEqual(
     commits.map((k) => eventCaption(m, model, k).what),
-    ['S2 applies entry 1: 1001', 'S2 applies entry 2: 1002'],
+    ['S3 applies entry 1: 1001', 'S3 applies entry 2: 1002'],
   );
 });
