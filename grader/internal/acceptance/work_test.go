@@ -139,7 +139,9 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 		passes     []string // the lab's tests in which the program computes little enough to pass
 	}{
 		{"loops", "raft/loop.go", withLoop(t, "for i := range 2_000_000 { sum += i }; time.Sleep(time.Millisecond)"), nil},
-		{"saves", "raft/persist.go", saves, []string{"initial", "reelection", "many", "heartbeats", "one_way", "two_of_three"}},
+		{"saves", "raft/persist.go", saves, []string{
+			"initial", "reelection", "many", "bad_network", "heartbeats", "two_of_three", "duels", "votes_of_old_terms",
+		}},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			tests := grade(t, setup{Dir: ".", Files: x.files, Parts: []string{"election"}}).Parts[0].Tests
