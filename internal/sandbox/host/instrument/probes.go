@@ -86,6 +86,7 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 		return nil, nil, err
 	}
 
+	isWanted := func(l Line) bool { return wanted(l.File) }
 	offsets := table.descriptors(m)
 	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
 		name := p.names[i]
@@ -102,6 +103,9 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 		case name == goruntime.Newproc1:
 			return p.probeReturns(src, ProbeGo)
 		case known && len(first) > 0 && wanted(first[0].File):
+			return p.probeBlocks(src, i, table.lines(f, maxAddresses))
+		case known && strings.HasPrefix(name, "main.") && slices.ContainsFunc(table.lines(f, maxAddresses), isWanted):
+			// The compiler has inlined a short function of the student, such as MakeLock, into the lab's adapter.
 			return p.probeBlocks(src, i, table.lines(f, maxAddresses))
 		case strings.HasSuffix(name, startHook):
 			return p.probeEntry(src, ProbeStart)
