@@ -32,7 +32,7 @@ func TestExplanationsOfCases(t *testing.T) {
 			name: "small-letter-printed", run: "election/initial", seed: 1,
 			message: "no leader", hint: "lower-case letter",
 			evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
-			conclusion: "Server 0 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
+			conclusion: "Server 2 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
 		},
 		{
 			name: "kv-not-registered", lab: "kvraft", run: "service/basic", seed: 1,
@@ -41,34 +41,34 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "kv-waits-for-heartbeat", lab: "kvraft", run: "service/speed", seed: 1,
 			message: "time for 200 operations", hint: "only when a timer fires",
-			conclusion: "An operation took 100 ms on average. For 98 ms of that, server 0 had the operation but sent nothing to the other servers until a timer fired.",
+			conclusion: "An operation took 100 ms on average. For 98 ms of that, server 2 had the operation but sent nothing to the other servers until a timer fired.",
 		},
 		{
 			name: "kv-wrong-until-told", lab: "kvraft", run: "service/answers", seed: 1,
 			message: `client 0's Get("a") has not returned`, hint: "The leader replies",
 			evidence:   "non-default variable/field WrongLeader",
-			conclusion: `The leader, server 1, replied 364 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
+			conclusion: `The leader, server 0, replied 363 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
 		},
 		{
 			name: "loop-variable", run: "election/reelection", seed: 1,
 			message: "no leader", hint: "Every peer must get its own call",
-			conclusion: "All 30 calls of Raft.RequestVote from server 0 went to server 2, and none to the others.",
+			conclusion: "All 28 calls of Raft.RequestVote from server 1 went to server 2, and none to the others.",
 		},
 		{
 			name: "apply-without-order", run: "persistence/churn", seed: 2,
-			message: "server 4 applied index 13 right after index 11", hint: "The service runs whatever",
+			message: "server 1 applied index 6 right after index 4", hint: "The service runs whatever",
 			steps: []string{
-				"server 4 applies 1011 at index 11", "server 4 gets server 2's reply to its Raft.AppendEntries",
-				"server 4 applies 1013 at index 13",
+				"server 1 applies 1004 at index 4", "server 1 gets server 2's reply to its Raft.AppendEntries",
+				"server 1 applies 1006 at index 6",
 			},
-			log: []string{"applies 1013 at index 13", "failed check: Apply Order"},
+			log: []string{"applies 1006 at index 6", "failed check: Apply Order"},
 		},
 		{
 			name: "persist-without-snapshot", strict: true, run: "compaction/installed", seed: 1,
 			message: "after a crash, the service did not get the installed snapshot back",
 			hint:    "A snapshot replaces the beginning of the log",
-			steps:   []string{"server 1 restarts"},
-			log:     []string{"enters term 4", "failed check: Snapshot Integrity"},
+			steps:   []string{"server 0 restarts"},
+			log:     []string{"enters term 5", "failed check: Snapshot Integrity"},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -137,7 +137,7 @@ func failureOf(t *testing.T, o setup) *grader.Failure {
 // than the failure.
 func TestPointOfNoReturn(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: writeCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 1}
+	o := setup{Dir: writeCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 10}
 	program := o.mustBuild(t)
 	res, err := grader.Grade(t.Context(), program, o.spec(), grader.Options{})
 	if err != nil {

@@ -40,6 +40,6 @@ func TestDroppedSnapshotsAreCollected(t *testing.T) {
 	t.Parallel()
 	checkAllPass(t, grade(t, setup{
 		Dir: writeCase(t, "rsm-snapshots-without-sleeping"), Lab: labNamed(t, "kvraft").Files(),
-		Match: regexp.MustCompile("^rsm_snapshots/bursts$"), Seed: 1, Seeds: 1,
+		Match: regexp.MustCompile("^rsm_snapshots/bursts$"), Seed: 3, Seeds: 1, // a run in which the loop spins for long
 	}))
 }

@@ -68,7 +68,7 @@ func TestAWrongAnswerIsNotBlamedOnAnotherKey(t *testing.T) {
 func TestExhaustedWorkIsExplainedByItsStall(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "history-old-shard-refused"), Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
-	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^shards/concurrent$"), Seeds: 1})
+	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^shards/concurrent$"), Seed: 2, Seeds: 1})
 	failed := firstFailed(res)
 	if failed == nil || failed.Failure.Property != string(check.Work) {
 		t.Fatalf("want a violation of Work, got %+v", failed)

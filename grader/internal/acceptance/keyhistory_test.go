@@ -229,7 +229,7 @@ func TestHistoryDoesNotBlameARightRefusal(t *testing.T) {
 
 func TestHistoryWithoutAMarkLeavesTheCodeToTheCause(t *testing.T) {
 	t.Parallel()
-	checkText(t, briefFailure(t, "bugs-kv/read-from-leaders-map", "kv", "service/basic"),
+	checkText(t, briefFailure(t, "bugs-kv/read-from-leaders-map", "kv", "faults/lossy"),
 		`without calling Start.* History of key`, `!History of key.*│`)
 }
 

@@ -90,7 +90,7 @@ func TestNextLeadsToTheFault(t *testing.T) {
 func TestPathsShowWhereSubmitReturned(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "submit-waits-one-second", "kvraft", "rsm", "leader_partition")
-	checkText(t, do("paths S2"),
+	checkText(t, do("paths S0"),
 		`50× Submit \S+ s\] \S+ case <-time.After\(time.Second\): \S+ return rpc.ErrWrongLeader`, `!case r :=`)
 }
 

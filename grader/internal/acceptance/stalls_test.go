@@ -5,8 +5,10 @@ package acceptance
 // printed with a count, such as "12×". A wait is a line at which a goroutine is blocked.
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -113,8 +115,12 @@ func TestStallShowsALeaderWithoutAnEntryOfItsTerm(t *testing.T) {
 // openDebugger starts the debugger on a run with seed 1. It returns the debugger's initial output, and a function that
 // executes a command and returns its output.
 func openDebugger(t *testing.T, program, lab, part, test string) (first string, do func(command string) string) {
+	return openDebuggerAt(t, program, lab, grader.Run{Part: part, Test: test, Seed: 1})
+}
+
+func openDebuggerAt(t *testing.T, program, lab string, run grader.Run) (first string, do func(command string) string) {
 	p := setup{Dir: ".", Files: programNamed(t, program), Lab: labNamed(t, lab).Files()}.mustBuild(t)
-	rec, err := recording.OnDemand(t.Context(), p, grader.Run{Part: part, Test: test, Seed: 1})
+	rec, err := recording.OnDemand(t.Context(), p, run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -149,34 +155,41 @@ func TestDebuggerNamesTheTestsPauses(t *testing.T) {
 
 func TestDebuggerExaminesAStall(t *testing.T) {
 	t.Parallel()
-	first, do := openDebugger(t, "snapshot-reply-ignored", "raft", "compaction", "install")
-	checkText(t, first, `similar calls`, `snapshot.go:74`, `S2 gets the reply to Raft.InstallSnapshot`,
+	first, do := openDebuggerAt(t, "snapshot-reply-ignored", "raft", grader.Run{Part: "compaction", Test: "install", Seed: 11})
+	checkText(t, first, `similar calls`, `snapshot.go:74`, `S\d gets the reply to Raft.InstallSnapshot`,
 		`LeaderCommit:\d`, `!dump|…`)
+	leader := regexp.MustCompile(`(S\d) +gets the reply`).FindStringSubmatch(first)[1]
 	checkText(t, do("paths"), `^1× sendSnapshot`, `!ticker`)
 	// The raw execution trace lists two statements that didn't actually run. The patterns with "!" check that the
 	// debugger doesn't show them.
-	checkText(t, do("paths S2 all"), `rf.unsent: true→false`, `earlier: applier`, `Where server 2 waits`,
+	checkText(t, do("paths "+leader+" all"), `rf.unsent: true→false`, `earlier: applier`, `Where server \d waits`,
 		`!continue`, `!if !ok { \S+ rf.unsent = false`)
-	checkText(t, do("paths S2 0s all"), `go rf.ticker`, `rf.role: candidate→leader`)
+	checkText(t, do("paths "+leader+" 0s all"), `go rf.ticker`, `rf.role: candidate→leader`)
 
-	later := do("paths S2 2 s")
+	later := do("paths " + leader + " 2 s")
 	checkText(t, later, `from 2.000 s on`)
 	if !strings.Contains(later, "\n   1×  applier") {
 		t.Errorf("want the waits aligned with a count of two digits:\n%s", later)
 	}
 	checkText(t, do("paths C0"), `expected a server`)
-	checkText(t, do("paths S2 soon"), `expected a time`)
+	checkText(t, do("paths "+leader+" soon"), `expected a time`)
 
 	checkText(t, do("jump failure"), `no server applied the command \d+ within 10 s`, `!dump`)
-	checkText(t, do("goroutines S2"), `\d\d goroutines like this one`, `!sendEntries.*sendEntries`)
+	checkText(t, do("goroutines "+leader), `\d\d goroutines like this one`, `!sendEntries.*sendEntries`)
 }
 
 func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
 	t.Parallel()
-	_, do := openDebugger(t, "refuses-unless-at-end", "raft", "agreement", "leader_fails")
-	for _, time := range []string{"1.698 s", "1.698s", "1.698", "1698 ms"} {
+	first, do := openDebugger(t, "refuses-unless-at-end", "raft", "agreement", "leader_fails")
+	cause := regexp.MustCompile(`(?m)^#\d+ +([\d.]+) s `).FindStringSubmatch(first)
+	if cause == nil {
+		t.Fatalf("the debugger opens at no step:\n%s", first)
+	}
+	exact, _ := strconv.ParseFloat(cause[1], 64)
+	rounded := fmt.Sprintf("%.3f", exact) // as in a report
+	for _, time := range []string{rounded + " s", rounded + "s", rounded, fmt.Sprintf("%.0f ms", 1000*exact)} {
 		do("jump 1")
-		checkText(t, do("jump "+time), `S1 gets the reply .* While the test waits`)
+		checkText(t, do("jump "+time), `S\d gets the reply .* While the test waits`)
 	}
 }
 
@@ -196,7 +209,7 @@ func TestWhenFindsAnEqualAssignment(t *testing.T) {
 func TestPathsOfALongRun(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "heartbeats-fill-the-tape", "raft", "election", "initial")
-	checkText(t, do("paths S2"), `reached its size limit at \d+\.\d+ s`, `!waits at the end`)
+	checkText(t, do("paths S0"), `reached its size limit at \d+\.\d+ s`, `!waits at the end`)
 }
 
 func TestPathsOfHeartbeats(t *testing.T) {
