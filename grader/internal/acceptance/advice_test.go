@@ -59,7 +59,7 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 func TestAdviceNamesItsLine(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ program, test, want string }{
-		{"bugs/vote-not-saved", "election/initial", `has not saved this vote.* raft/election.go:\d+, in RequestVote (\(.*?\) )?\d+ │`},
+		{"bugs/vote-not-saved", "election/reelection", `has not saved this vote.* raft/election.go:\d+, in RequestVote (\(.*?\) )?\d+ │`},
 		{"bugs/append-not-saved", "agreement/basic", `confirms entry.* raft/replication.go:\d+, in AppendEntries (\(.*?\) )?\d+ │`},
 	} {
 		t.Run(c.program, func(t *testing.T) {

@@ -42,7 +42,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`now: .*?Serves=true`, `in Restore .*?decode\(data, &kv.shards\)`,
 		}},
 		{"bugs-shardkv/confirmed-before-commit", "shardkv", "shards/interrupted", 2, "last-copy", []string{
-			`→ group 100 Arrive.*?\(in lead\)`, `group 100 +Old\[\d\]\[\d\] removed`, `Group 100 removes the last copy`,
+			`→ group 101 Arrive.*?\(in lead\)`, `group 101 +Old\[\d\]\[\d\] removed`, `Group 101 removes the last copy`,
 		}},
 		{"bugs-shardkv/old-controllers-obeyed", "shardkv", "fencing/replaced", 1, "number-goes-back", []string{
 			`Move\{Step:"freeze" Shard:\d+ Num:4\}`, `✗ .*Num 5→4, .Serves true→false`, `in move .*?s.Num, s.Serves = r.Num, false`,

@@ -48,7 +48,11 @@ func TestPathsQuoteTheFaultyLine(t *testing.T) {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: writeCase(t, c.program), Lab: labThatFails(c.program)}.mustBuild(t)
-			failed := report.FixFirst(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
+			spec := grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), Seeds: 20, FailFast: true}
+			if c.program == "saves-while-restoring" {
+				spec.Seed = 2 // with seed 1, the dropped entry isn't the one that the test misses
+			}
+			failed := report.FixFirst(mustGrade(t, p, spec))
 			if failed == nil {
 				t.Fatal("the test passes")
 			}

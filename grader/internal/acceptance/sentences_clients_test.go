@@ -355,6 +355,7 @@ var clientSentences = []causeSentence{
 
 // requireNoCommits requires that the heartbeats of the chosen servers all have one commit index in the last seconds.
 func (c *claim) requireNoCommits(seconds int, isChosen func(server int) bool) {
+	c.require(sim.Time(seconds)*sim.Second <= c.end, "the run lasts that long")
 	from := c.end - sim.Time(seconds)*sim.Second
 	commits := map[int]bool{}
 	for _, m := range c.messages {

@@ -386,7 +386,8 @@ func TestSentencesOfCases(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: writeCase(t, c.name), Lab: labThatFails(c.name)}.mustBuild(t)
-			failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
+			spec := grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), Seeds: 20, FailFast: true}
+			failed := firstFailed(mustGrade(t, p, spec))
 			if failed == nil {
 				t.Fatal("the test passed")
 			}

@@ -150,7 +150,7 @@ test('a violation that breaks neither safety nor liveness is advice, with its li
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
   const { files } = withPlantedBug(correct, 'vote-not-saved');
   await importFiles(page, files);
-  await selectTest('election/initial');
+  await selectTest('election/reelection');
   assert.match(await runTests(page), /PASSED/);
 
   assert.match(await page.locator('[data-kind=advice]').first().innerText(), /vote.*no failure/s);
