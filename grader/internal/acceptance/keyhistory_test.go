@@ -48,10 +48,10 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`Move\{Step:"freeze" Shard:\d+ Num:4\}`, `✗ .*Num 5→4, .Serves true→false`, `in move .*?s.Num, s.Serves = r.Num, false`,
 		}},
 		// The value is lost later, but that is only a consequence, and gets no mark.
-		{"bugs-shardkv/restore-forgets-the-shards", "shardkv", "shards/group_crashes", 1, "wrong-restore", []string{
+		{"bugs-shardkv/restore-forgets-the-shards", "shardkv", "shards/group_crashes", 2, "wrong-restore", []string{
 			`✗ .* restarts from the snapshot`, `in Restore .*?kv.shards\[i\].Data = saved\[i\].Data`,
 		}},
-		{"bugs-shardkv/deleted-when-sent", "shardkv", "shards/unreliable", 1, "last-copy", []string{
+		{"bugs-shardkv/deleted-when-sent", "shardkv", "shards/unreliable", 2, "last-copy", []string{
 			`but the reply does not arrive`, `Old\[\d\]\[\d\] removed`, `in Fetch .*?kv.rf.Start\(Command\{Delete: args\}\)`,
 		}},
 		{"history-install-drops-data", "shardkv", "shards/second_group", 1, onlyFacts, []string{
@@ -121,7 +121,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		}},
 		// In the next two cases, the servers' variables are right.
 		{"clerk-changes-the-error", "kvsrv", "basic/answers", 1, "", []string{`ErrVersion`, `Err:"ErrNoKey"`}},
-		{"submit-registers-late", "shardkv", "shards/group_crashes", 2, "", []string{
+		{"submit-registers-late", "shardkv", "shards/group_crashes", 5, "", []string{
 			`Submit never gets the result`, `rsm\.go:\d+`, `History of shard`,
 		}},
 	} {
