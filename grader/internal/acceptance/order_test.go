@@ -109,7 +109,7 @@ func TestServiceReportsClaimOnlyWhatIsProven(t *testing.T) {
 			`!A retry can|removes the last copy`,
 		}},
 		{"a course test and an extra test", "kvraft", "service/answers|rsm_snapshots/snapshot$", twoMistakes, false, []string{
-			`Failed course tests: TestSnapshot4C \(rsm_snapshots/snapshot\)`, `!Hint`,
+			`Failed course tests: TestSnapshot4C \(rsm_snapshots/snapshot\)`, `Hint 1 A Put needs the key's current version`,
 		}},
 		{"a correct service on a broken Raft", "kv", "faults/", onBrokenRaft, true, []string{
 			`On the reference Raft, your service passes this test .*your Raft`, `!\.go:.*On the reference Raft`,
