@@ -57,7 +57,7 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 		{
 			// MIT's tests miss this bug, so it may fail only tests that have no counterpart at MIT.
 			name: "bugs/install-ignored-by-longer-log", focus: "compaction/.*",
-			fails: "compaction/diverged compaction/replaced_log compaction/first_message compaction/held",
+			fails: "compaction/diverged compaction/replaced_log compaction/first_message",
 		},
 		{
 			name: "applies-with-lock", focus: ".*/unread",

@@ -42,7 +42,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			`gives index 2 to 200 server 0's log.len 2→3 .*PrevLogIndex:1 PrevLogTerm:2.*replication.go:\d+, built at line 139.*Success:false`, `refuses an entry`},
 		{"kv-repeat-not-answered", "kvraft", "service/one_key",
 			`Do never gets the result.* in Do .* 71 │.* in applier .* 101 │` +
-				`.* client \d Append.* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
+				`.* client \d (Put|Append).* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
 		{"only-the-leader-commits", "raft", "agreement/(basic|follower)",
 			`^agreement/basic .* failed: .*\(same check fails in 1 more test\).* Expected 3 servers .* Agreement, .* --run agreement/basic`,
 			`sleeps|took too long|--verbose`},

@@ -32,7 +32,7 @@ async function skipTimeUntil(element: Locator): Promise<void> {
   }
 }
 
-const EVERY_PAGE = [/middleware.*\.css$/, /Header.*\.js$/, /client\.svelte.*\.js$/];
+const EVERY_PAGE = [/middleware.*\.css$/, /Header.*\.js$/, /\/client\..*\.js$/];
 const SIMULATOR = [/cluster\.wasm$/, /\/worker.*\.js$/];
 /** Each kind of page, an element that shows that it works, and the downloads that always break off there. */
 const PAGES: [path: string, ready: string, downloads: [RegExp, ...RegExp[]]][] = [
