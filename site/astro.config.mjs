@@ -49,6 +49,8 @@ const groups = [
 export default defineConfig({
   base,
   trailingSlash: 'always',
+  // Our style sheets assume that scoping adds nothing to a selector's specificity.
+  scopedStyleStrategy: 'where',
   devToolbar: { enabled: false },
   vite: {
     plugins: [keepStyles(), realCluster()],
