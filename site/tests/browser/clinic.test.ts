@@ -155,14 +155,14 @@ test('looking at an event submits nothing, and the focus follows each click', as
 
 test('the stage shows an election timer that a heartbeat fails to restart', async () => {
   const name = '01-no-patience';
-  const { answer, events } = readStudy(name);
+  const { answer } = readStudy(name);
   const { page } = await site.open(`clinic/${name}/`);
   await page.waitForSelector('[data-case=on]');
   await page.locator('[data-correct] input').check();
   const ringAt = async (event: number): Promise<number> => {
     await page.locator('.event').nth(event).click();
     await page.locator('.facts:focus').waitFor();
-    const ring = page.locator('.node').nth(events[answer]!.server).locator('path.timer');
+    const ring = page.locator('.node').nth(1).locator('path.timer'); // S1 gets the heartbeats
     return ring.evaluate((arc) => (arc as SVGPathElement).getTotalLength());
   };
 
