@@ -47,7 +47,7 @@ func TestDebuggerFitsTheTerminal(t *testing.T) {
 	checkScreen(t, term.await(" s> "), "list the commands")
 
 	term.press("p\t", "print paths")
-	term.press("\x03print S2.votedF\t\r", "S2.votedFor = 1") // Ctrl-C clears the line
+	term.press("\x03print S0.votedF\t\r", "S0.votedFor = 1") // Ctrl-C clears the line
 	term.press("\x03", "type quit")
 }
 
