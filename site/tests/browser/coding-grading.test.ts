@@ -179,7 +179,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   assert.equal(await crash.getAttribute('aria-current'), 'step');
   const cluster = page.locator('.live');
   await cluster.locator('.caption', { hasText: 'crashes' }).waitFor();
-  await page.getByRole('button', { name: 'Details' }).click();
+  await page.getByRole('button', { name: 'Details', exact: true }).click();
   assert.match(await cluster.locator('.test').innerText(), /c\.\w+\(/);
 
   // Messages and persisted state are shown field by field.
@@ -190,7 +190,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
     .getByText(/RequestVote.*\{Term: \d+/)
     .first()
     .waitFor();
-  await page.getByRole('button', { name: 'Details' }).click();
+  await page.getByRole('button', { name: 'Details', exact: true }).click();
 
   await button('Share this run').click();
   const link = (await page.getAttribute('a.short', 'href'))!;
@@ -300,13 +300,13 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
   assert.match(await failure.innerText(), /Linearizability/);
   const operations = (where: string): Promise<(string | undefined)[]> =>
     page.locator(where).evaluateAll((l) => l.map((e) => (e as HTMLElement).dataset['operation']).sort());
-  await page.getByRole('button', { name: 'Details' }).click();
+  await page.getByRole('button', { name: 'Details', exact: true }).click();
   await page.locator('[role=tabpanel] li.witness').first().waitFor();
   const listed = await operations('section.witness li');
   assert.ok(listed.length >= 2);
   assert.deepEqual(await operations('[role=tabpanel] li.witness'), listed);
   assert.ok((await page.locator('[role=tabpanel] li.quiet').count()) > 0);
-  await page.getByRole('button', { name: 'Details' }).click();
+  await page.getByRole('button', { name: 'Details', exact: true }).click();
 
   // The whole log of the failed run can be filtered and saved.
   await button('Whole log').click();
