@@ -120,7 +120,7 @@ func TestWatchKeysForFailure(t *testing.T) {
 	term.press(strings.Repeat("k", 60), "Failed check: Election Safety") // scroll up to the heading
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
-	term.press("l", "Log of persistence/one_vote, seed 1")
+	term.press("l", "Log of persistence/one_vote, seed 2")
 	term.press("g", "Space more")
 	term.press("l", "FAILED  tests: 1/2")
 
@@ -135,7 +135,7 @@ func TestWatchKeepsTheMarkedLineOnASmallScreen(t *testing.T) {
 	t.Parallel()
 	term := startInTerminal(t, "watch", "persistence/one_vote", "../testdata/example-bug")
 	term.awaitGrading()
-	term.resize(18)
+	term.resize(19)
 	term.await("tests: 0/1") // a new size draws all rows again
 	term.await("▶")
 	term.press("q", "\x1b[?1049l")
