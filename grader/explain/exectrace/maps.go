@@ -43,8 +43,9 @@ type mapLayout struct {
 func (m memory) mapLayout(t uint64) mapLayout {
 	field := func(i uint64) uint64 { return uint64(m.integer(t+mapGroupSpan+i*wordSize, 4)) }
 
-	// KeysOff is always the size of the control bytes, and ElemsOff is never smaller. A SlotSize can be 8 too, but such
-	// a slot has no room for a key and a pointer, so its Flags are below indirectElem.
+	// Tell the two layouts apart by fields 1 and 3. In the new layout, KeysOff is 8 and ElemsOff is at least 8. In the
+	// old one, SlotSize can also be 8. But Flags is then below 8 (indirectElem), because a slot of 8 bytes has no room
+	// for both a key and a pointer to the element.
 	if field(1) == mapGroupSize && field(3) >= indirectElem {
 		return mapLayout{
 			groupSize: field(0), flags: field(6),

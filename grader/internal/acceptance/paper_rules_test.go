@@ -98,7 +98,7 @@ func (b brokenRule) checkFailure(t *testing.T, p *grader.Program) {
 
 // findStep returns the first run that begins its wrong steps with b.rule, as a test that passed with only that remark.
 func (b brokenRule) findStep(t *testing.T, p *grader.Program) *grader.TestResult {
-	// Which seeds make a server break the rule depends on the Go release.
+	// Try many seeds, because each Go release gives other runs, and only some runs break the rule.
 	runs, err := p.Runs(grader.Spec{Match: b.tests, Seeds: 30})
 	if err != nil {
 		t.Fatal(err)

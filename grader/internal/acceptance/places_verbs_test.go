@@ -50,7 +50,7 @@ func (t rawTrace) checkPlace(p grader.Place) error {
 }
 
 // candidatesFor returns the positions at p's time. A send that still waits began earlier, so for that it adds the
-// statement at which each goroutine stood when that time began. The send may end in the same instant.
+// last statement that each goroutine ran before that time. This also finds a send that ends exactly at that time.
 func (t rawTrace) candidatesFor(p grader.Place) (positions []int) {
 	from, to := t.Since(p.Time-sim.Microsecond), t.Since(p.Time+sim.Microsecond)
 	for at := from; at < to; at++ {

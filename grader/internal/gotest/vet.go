@@ -47,7 +47,8 @@ const oldestVet = 26
 // runVet returns the findings in the tested package. It analyzes the imported packages too, but only to learn which of
 // their functions take a format like fmt.Printf.
 func runVet(release string, tested submission.Typed, imported []submission.Typed) []types.Error {
-	// In a file for Go 1.27, our version of printf rejects %d for a pointer, but the "go vet" of Go 1.27 doesn't.
+	// In a file for Go 1.27, our printf analyzer rejects %d for a pointer, but Go 1.27's own "go vet" accepts it. So
+	// that analyzer must see the files as Go 1.26 code.
 	others := slices.DeleteFunc(analyzers(release), func(a *analysis.Analyzer) bool { return a == printf.Analyzer })
 	return slices.Concat(
 		analyze([]*analysis.Analyzer{printf.Analyzer}, atMostVersion(tested, "go1.26"), imported),
