@@ -40,7 +40,6 @@ func TestClinicRuns(t *testing.T) {
 			}
 
 			o := clinicSetup(t, c, code)
-			o.Seed = c.Seed
 			o.Seeds = 1
 			program := o.mustBuild(t)
 			res, err := grader.Grade(t.Context(), program, o.spec(), grader.Options{})
@@ -276,7 +275,7 @@ func clinicSetup(t *testing.T, c clinic.Case, code string) setup {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return setup{Dir: ".", Files: files, Match: regexp.MustCompile("^" + c.Test + "$")}
+	return setup{Dir: ".", Files: files, Match: regexp.MustCompile("^" + c.Test + "$"), Seed: c.Seed}
 }
 
 // recordFailure writes the failed run of a test to a file that the website can play.

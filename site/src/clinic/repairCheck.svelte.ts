@@ -54,12 +54,14 @@ export class RepairCheck {
   async run(files: Files, lang: Lang, recordResult: ResultRecorder): Promise<CheckedRepair | undefined> {
     this.reset();
     const { signal } = this.stop;
-    const ownTest = { lang, lab: 'raft', run: `^${this.clinicCase.test}$` };
+    // With the case's seed, the first run is the one that the learner has studied.
+    const ownTest = { lang, lab: 'raft', run: `^${this.clinicCase.test}$`, seed: this.clinicCase.seed };
     if (!(await this.workbench.grade(ownTest, { files, reusesRuns: true })))
       throw new CancelledError('ended');
 
     const { grading } = this.workbench;
-    const ownTestPassed = grading.verdict?.result.status === 'passed';
+    const ownVerdict = grading.verdict;
+    const ownTestPassed = ownVerdict?.result.status === 'passed';
     recordResult(ownTestPassed ? 'unfinished' : grading);
     if (signal.aborted || !ownTestPassed) return undefined;
 
@@ -80,7 +82,7 @@ export class RepairCheck {
       const repaired = !this.verdict.failed;
       if (repaired) recordResult({ verdict: lab }, [this.clinicCase.test]);
       else recordResult(lab.result.status === 'passed' ? 'notRepaired' : { verdict: lab });
-      return { program, workerPool: pool, run: this.runToPlay(lab), repaired };
+      return { ...this.runToPlay(program, ownVerdict), workerPool: pool, repaired };
     } catch (e) {
       if (signal.aborted) return undefined;
       throw e;
@@ -91,12 +93,10 @@ export class RepairCheck {
   }
 
   /** Returns the run with the mistake. If there is none to play, it returns the run that used to fail. */
-  private runToPlay(lab: Verdict): CheckedRepair['run'] {
+  private runToPlay(program: Verdict, ownTest: Verdict): Pick<CheckedRepair, 'program' | 'run'> {
     const { failed, run, outcome } = this.verdict!;
-    if (failed && outcome) return { name: `${failed.part}/${failed.name}`, index: run, outcome };
-
-    const { test: name, seed } = this.clinicCase;
-    const index = lab.runs.findIndex((run) => `${run.part}/${run.test}` === name && run.seed === seed);
-    return { name, index, outcome: lab.outcomes[index]! };
+    if (failed && outcome)
+      return { program, run: { name: `${failed.part}/${failed.name}`, index: run, outcome } };
+    return { program: ownTest, run: { name: this.clinicCase.test, index: 0, outcome: ownTest.outcomes[0]! } };
   }
 }

@@ -18,7 +18,8 @@ import (
 // testRepair tests the code in the learner's file, and prints the verdict.
 func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Case, file, code string) error {
 	c.Code = session.OpenCode(".")
-	program, res, err := c.gradeCase(ctx, k, code, grader.Spec{})
+	// With the case's seed, the first run is the one that the learner has studied.
+	program, res, err := c.gradeCase(ctx, k, code, grader.Spec{Seed: k.Seed})
 	if err != nil {
 		return err
 	}
