@@ -64,7 +64,7 @@ test('a service’s stage marks the server that answered, and labels only the cl
   assert.ok((await row.innerText()).includes(`later → ${get.result}`), await row.innerText());
 
   await page.press('.raftlab-player', 'End');
-  assert.deepEqual(await nodesLabelled(page, /lacks "<\d\.\d+>"/), [`S${failure.cause!.server}`]);
+  assert.deepEqual(await nodesLabelled(page, /the result is stale/), [`S${failure.cause!.server}`]);
   assert.equal(
     await page.locator('.state-card').count(),
     new Set(failure.history!.map((o) => o.client)).size,

@@ -78,7 +78,7 @@ const wrongRepairs = [
   {
     name: '04-forgotten-vote',
     change: 'rf.votedFor = args.CandidateID\nrf.persist()\nreply.VoteGranted = true',
-    report: /breaks a rule of Raft.*election\/votes_of_old_terms.*election.go:21/s,
+    report: /breaks a rule of Raft.*election\/reelection.*election.go:21/s,
   },
 ];
 
