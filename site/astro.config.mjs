@@ -40,7 +40,7 @@ const [pageLoading] = buildSync({
 const groups = [
   {
     name: 'base',
-    test: /svelte\/src\/internal\/(client|disclose-version|init-operations)|src\/base\/(clipboard|download|i18n|persist)\.ts/,
+    test: /svelte\/src\/internal\/(client|disclose-version|init-operations)|src\/base\/(Announce|announce|clipboard|download|focusText|i18n|persist)\.|src\/lesson\/inlineMarkdown\.ts/,
   },
   { name: 'settings', test: /src\/(base\/(lang|settings)|storage\/editTimes)\.ts$/ },
   { name: 'stage', test: /src\/player\/(layout|stage|stageLayout|stageLog|trace)\.ts$/ },
