@@ -17,7 +17,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"slices"
 )
 
 // Write writes b to the named file atomically. It does nothing if the file already contains b.
@@ -62,12 +61,13 @@ func hasContents(name string, b []byte) bool {
 		return false
 	}
 
-	const size = 64 << 10
-	buf := make([]byte, min(size, len(b)))
-	for want := range slices.Chunk(b, size) {
-		if n, _ := io.ReadFull(f, buf); !bytes.Equal(buf[:n], want) {
+	var buf [32 << 10]byte // on the stack, because a batch compares thousands of files
+	for len(b) > 0 {
+		n, err := f.Read(buf[:])
+		if err != nil || !bytes.HasPrefix(b, buf[:n]) {
 			return false
 		}
+		b = b[n:]
 	}
 	return true
 }

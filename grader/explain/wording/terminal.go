@@ -21,6 +21,8 @@ func isWide(r rune) bool {
 
 func runeWidth(r rune) int {
 	switch {
+	case r <= unicode.MaxASCII: // nearly all runes, for which the tables below are slow
+		return 1
 	case unicode.In(r, unicode.Mn, unicode.Me):
 		return 0
 	case isWide(r):

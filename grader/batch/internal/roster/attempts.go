@@ -53,11 +53,15 @@ func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 	}
 
 	for _, name := range names {
+		if !strings.Contains(name, "_") {
+			continue // such as the download's own name, submissions.zip
+		}
+
 		// A stored attempt can have a Canvas user ID although lms.Single doesn't parse its file name. In that case
 		// use the stored ID to find the file ID, so that the order of the attempts doesn't change.
-		user := cmp.Or(lms.Single(name).Number, a.Number)
-		if strings.HasPrefix(name, a.ID+"_"+a.Number+"_") { // see withTeamName
-			user = a.Number
+		user := a.Number
+		if !strings.HasPrefix(name, a.ID+"_"+a.Number+"_") { // see withTeamName
+			user = cmp.Or(lms.Single(name).Number, a.Number)
 		}
 		_, rest, _ := strings.Cut(name, "_"+user+"_")
 		digits, _, _ := strings.Cut(rest, "_")

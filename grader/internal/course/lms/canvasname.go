@@ -42,6 +42,10 @@ type canvasName struct {
 // parseCanvasName splits a file name into its parts. It returns false if the name is not from Canvas, such as
 // ben_2026_10_01.zip.
 func parseCanvasName(name string) (canvasName, bool) {
+	if !strings.Contains(name, "_") {
+		return canvasName{}, false
+	}
+
 	m := canvasFile.FindStringSubmatch(name)
 	if m == nil {
 		m = canvasText.FindStringSubmatch(name)

@@ -103,6 +103,11 @@ var dateT = regexp.MustCompile(`(\d)T(\d)`)
 // 1/2/2026 is an error.
 func Time(s string) (t time.Time, local string, err error) {
 	text := Clean(norm.NFKC.String(s))
+	// Most tables have the form that the manual shows, and trying all others takes 100 times as long.
+	if t, err := time.Parse("2006-01-02 15:04", text); err == nil {
+		return time.Time{}, t.Format(Local), nil
+	}
+
 	for _, layout := range []string{
 		time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05 -0700",
 		"2006-01-02 15:04:05 Z07:00", "2006-01-02 15:04:05 UTC", "2006-01-02T15:04:05-0700",
