@@ -241,7 +241,7 @@ clean: ## remove everything that was built
 ## Measurements
 .PHONY: bench bench-core
 
-bench: ## compare the speed of gradings with BASE=REVISION: correct servers of three labs, and planted bugs
+bench: ## time the commands, a class and the browser; BASE=REVISION compares, and RUN=regexp selects (see .ci/bench)
 	@sh .ci/bench $(BASE)
 
 bench-core: ## compare package raft with etcd/raft and hashicorp/raft, and measure simulation speed
