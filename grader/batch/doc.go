@@ -38,6 +38,11 @@
 // submissions are therefore graded once. Points, deadlines and feedback settings such as hide_lines are applied to
 // the stored records, so changing them needs no regrade.
 //
+// Every command calculates all grades again, but avoids the slow work around that. A grade needs only the outline of a
+// record. Memos keep the outlines, the hashes of uploads and the parsed programs, each under a hash of its inputs. And
+// stamps tell which reports are up to date. All of these depend on the contents of files, never on their times, so a
+// results folder can make a command faster, but can't change its output.
+//
 // Input files often leave something open, such as which attempt a time belongs to. [Report] lists every assumption
 // that a grade rests on, because a wrong assumption would otherwise change the grade silently. The instructor can
 // confirm an assumption only after a command has shown it. Until then, the uploads leave out the students whom it may

@@ -463,6 +463,7 @@ func (e *eraser) removePastGrades() error {
 // that `erased`, the folder after the erasure, no longer refers to.
 func (s *Store) removeFiles(erased *folder, student string) (err error) {
 	s.removeTempFiles(0)
+	s.cache = newCache(s.dir) // a later report would otherwise write the student's outlines into a memo again
 	needed := referencedHashes(erased.log, erased.spec)
 	for _, kind := range []string{"records", "submissions", "traces", "costs"} {
 		entries, failure := os.ReadDir(filepath.Join(s.dir, kind))
@@ -470,7 +471,6 @@ func (s *Store) removeFiles(erased *folder, student string) (err error) {
 		for _, e := range entries {
 			if key, _, _ := strings.Cut(e.Name(), "."); isKey(key) && !needed[key] {
 				err = cmp.Or(err, os.Remove(filepath.Join(s.dir, kind, e.Name())))
-				s.records.Delete(key)
 			}
 		}
 	}
@@ -483,9 +483,10 @@ func (s *Store) removeFiles(erased *folder, student string) (err error) {
 	return cmp.Or(err, removeReports(s.dir))
 }
 
-// removeReports deletes the class-wide reports and the upload files in a results folder, and the entries with the names
-// in `others`.
+// removeReports deletes the class-wide reports, the upload files, the stamps and the memos in a results folder, and the
+// entries with the names in `others`.
 func removeReports(dir string, others ...string) error {
+	others = append(others, stampsFile, memoDir)
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		if name := e.Name(); isReport(name) || isUpload(name) || slices.Contains(others, name) {

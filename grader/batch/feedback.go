@@ -1,14 +1,12 @@
 package batch
 
-// This file writes the feedback that a student receives: a text report and an HTML replay of a failing run. The
-// feedback uses the course's points, and omits the tests and seeds that the course file hides.
+// This file writes the text report that a student receives. It uses the course's points, and omits the tests and seeds
+// that the course file hides.
 
 import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 	"unicode"
@@ -20,7 +18,6 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/i18n"
-	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // feedbackHints is the number of hints that students see, unless the course file sets it.
@@ -28,23 +25,6 @@ const feedbackHints = 1
 
 // maxNameLength is the number of characters after which reports cut a student's name.
 const maxNameLength = 200
-
-// writeFeedback writes a student's feedback.txt and, if a failing run can be shown, feedback.html. The text gives the
-// number of hidden tests, but not their names. `kept` is nil if the grading has no stored trace.
-func (s *Store) writeFeedback(g *Grade, kept *storedTrace, v view, b *GradeBook) error {
-	dir := filepath.Join(s.dir, "students", g.ID)
-	if err := safewrite.Write(filepath.Join(dir, "feedback.txt"), g.feedbackText(v)); err != nil {
-		return err
-	}
-	b.listFile("students/*/feedback.txt")
-
-	there, err := s.writeReplayPage(filepath.Join(dir, "feedback.html"), g, kept, v)
-	if there {
-		g.replayPage = path.Join("students", g.ID, "feedback.html")
-		b.listFile("students/*/feedback.html")
-	}
-	return err
-}
 
 // displayName returns the student's name, or the ID if the name is unknown. An ID never changes, so it may still
 // contain a name that the student no longer uses.
@@ -343,43 +323,3 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 }
 
 func everyTest(*grader.TestResult) bool { return true }
-
-// writeReplayPage writes the HTML replay of the first failing run, and reports whether it wrote the page. There is no
-// page if the trace was not kept or the test is hidden. There is also none while seeds are hidden, because a trace
-// reveals its seed.
-func (s *Store) writeReplayPage(file string, g *Grade, kept *storedTrace, v view) (bool, error) {
-	// Remove the previous page first, because its test may be hidden now.
-	if err := safewrite.Remove(file); err != nil {
-		return false, err
-	}
-
-	if kept == nil || kept.Trace == nil || !v.showSeeds {
-		return false, nil
-	}
-	g.replayTest = kept.Test
-
-	for _, t := range g.onlyDueParts().Tests {
-		// If the lab's parts have separate deadlines, the test's points and the stored trace may come from different
-		// submissions. Show the trace only if they come from the same one.
-		traced := t.Part+"/"+t.Name == kept.Test && t.result != nil && t.record == g.record
-		hidden := v.hideTests && t.Hidden
-		if !traced || hidden {
-			continue
-		}
-
-		for i := range t.result.Runs {
-			if run := &t.result.Runs[i]; run.Seed == kept.Seed {
-				page := &report.ReplayPage{
-					Lang: v.lang, Lab: g.lab, Test: t.result, Run: run,
-					Trace: kept.Trace, Variables: kept.Variables, Hints: v.hints,
-				}
-				var b bytes.Buffer
-				if err := report.WriteReplayPage(&b, page); err != nil {
-					return false, err
-				}
-				return true, safewrite.Write(file, b.Bytes())
-			}
-		}
-	}
-	return false, nil
-}

@@ -54,9 +54,14 @@ func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 		if !strings.Contains(text, "满分 40）\n") || strings.Contains(text, "停止接受提交之后才显示") == x.shown {
 			t.Errorf("at %v:\n%s", x.now, text)
 		}
-		_, err = os.Stat(filepath.Join(out, "students", "bob", "feedback.html"))
-		if (err == nil) != x.shown {
-			t.Errorf("at %v the page: %v", x.now, err)
+		page, err := os.ReadFile(filepath.Join(out, "students", "bob", "feedback.html"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, secret := range []string{"two_candidates", `id="raftlab-trace"`} {
+			if strings.Contains(string(page), secret) != x.shown {
+				t.Errorf("at %v, the page has %s: %v, want %v", x.now, secret, !x.shown, x.shown)
+			}
 		}
 	}
 }

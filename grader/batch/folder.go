@@ -4,7 +4,6 @@ package batch
 // attempts in this way.
 
 import (
-	"archive/zip"
 	"encoding/json"
 	"io/fs"
 	"path/filepath"
@@ -164,7 +163,7 @@ func (f *folder) setLog(log ledger.Log) error {
 func (f *folder) finalRecord(submission string) *Record {
 	var fallback *Record
 	for _, key := range f.recordKeys[submission] {
-		switch r := f.store.Record(key); {
+		switch r := f.store.outline(key); {
 		case r.certainty() == noVerdict:
 		case r.Verdict == verdict.Graded, r.certainty() == onEveryMachine, fallback == nil && !r.MachineDependent:
 			return r
@@ -191,7 +190,7 @@ func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 	// If no grading was completed, fall back to a stored result with the verdict Ungraded.
 	for _, key := range append([]string{e.Key}, f.recordKeys[e.Submission]...) {
 		if r == nil {
-			r = f.store.Record(key)
+			r = f.store.outline(key)
 		}
 	}
 	if r != nil {
@@ -238,11 +237,7 @@ func (f *folder) hasCode(submission string) bool {
 		return has
 	}
 
-	z, err := zip.OpenReader(f.store.path("submissions", submission, ".zip"))
-	if err == nil {
-		defer z.Close()
-		has = slices.ContainsFunc(z.File, func(file *zip.File) bool { return isGoFile(file.Name) })
-	}
+	has, err := f.store.hasGoFile(submission)
 	// If the archive is unreadable or has no Go file, let the stored result decide. It is consulted last, because it
 	// takes much longer to read.
 	if !has {
@@ -262,13 +257,9 @@ func (f *folder) isUnusable(submission string) bool {
 		return true
 	}
 	return f.finalRecord(submission) == nil && slices.ContainsFunc(f.recordKeys[submission], func(key string) bool {
-		r := f.store.Record(key)
+		r := f.store.outline(key)
 		return r != nil && r.Unrecognized
 	})
-}
-
-func isGoFile(name string) bool {
-	return filepath.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go")
 }
 
 // manifest returns the contents of batch.json: each enrolled student with the latest attempt that can count.
@@ -303,7 +294,7 @@ func (f *folder) save() error {
 		if len(s.Attempts) > 0 {
 			continue
 		}
-		if e, r := f.entry(s, nil); f.store.Record(e.Key) == nil {
+		if e, r := f.entry(s, nil); f.store.outline(e.Key) == nil {
 			if err := f.store.Put(e.Key, &Reply{Record: r.JSON()}); err != nil {
 				return err
 			}

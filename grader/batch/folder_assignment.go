@@ -24,7 +24,7 @@ func (f *folder) openAssignment(current *grader.Lab, m *Manifest) {
 	}
 	records := make(map[string]*Record)
 	for _, e := range m.Entries {
-		if r := f.store.Record(e.Key); r != nil {
+		if r := f.store.outline(e.Key); r != nil {
 			records[e.Key] = r
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -60,7 +59,7 @@ type GradeBook struct {
 	// getsReport tells whether a student with a row in an LMS's grade book receives feedback there. It is set by Report.
 	getsReport map[bookRow]bool
 	options    reportOptions
-	stamps     *stamps // nil unless Report is writing the files with options.skipsUnchanged
+	stamps     *stamps // nil unless Report is writing the files
 }
 
 // reportOptions change how a grade book is reviewed and written. A single lab uses the zero value, and RunSemester sets
@@ -71,8 +70,6 @@ type reportOptions struct {
 	confirmScope string
 	// ownsFolder deletes every outdated report and upload, so that the folder has the same files as a new one.
 	ownsFolder bool
-	// skipsUnchanged skips the steps whose files are up to date (see stamps).
-	skipsUnchanged bool
 	// passesFreeDaysOn is set if the caller carries the free late days to the next lab, so the review needn't ask for them.
 	passesFreeDaysOn bool
 }
@@ -88,7 +85,7 @@ func (b *GradeBook) listFile(name string) {
 // policy.
 func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
 	cached := *s // even an unlocked store may cache the results while it computes one grade book
-	cached.records = cmp.Or(s.records, new(sync.Map))
+	cached.cache = cmp.Or(s.cache, newCache(s.dir))
 	f, err := cached.openGraded(c)
 	if err != nil {
 		return nil, err

@@ -5,6 +5,7 @@ package batch
 import (
 	"cmp"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -92,6 +93,24 @@ func (s *Store) readPastBook(name string) *pastBook {
 		err = d.Decode(cmp.Or(fields[key], any(new(json.RawMessage))))
 	}
 	return b
+}
+
+// readPastUploads returns the uploads in grades.json, or nil if that file is missing or can't be parsed. Unlike
+// readPastBook, it skips the students without decoding them.
+func (s *Store) readPastUploads() []Upload {
+	file, err := os.Open(filepath.Join(s.dir, "grades.json"))
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+
+	var book struct {
+		Uploads []Upload `json:"uploads"`
+	}
+	if jsonv2.UnmarshalRead(file, &book) != nil {
+		return nil
+	}
+	return book.Uploads
 }
 
 func (b *GradeBook) asPastBook() *pastBook {

@@ -6,8 +6,6 @@ package batch
 // way, and because the course file may not count that test.
 
 import (
-	"slices"
-
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -22,9 +20,12 @@ var incompleteRemedy = i18n.New(
 // withholdIfIncomplete makes g Ungraded if a test that counts has no verdict. The reason may name a hidden test, so it
 // is only for the instructor.
 func (g *Grade) withholdIfIncomplete() {
-	open := slices.DeleteFunc(slices.Clone(g.Tests), func(t TestGrade) bool {
-		return t.Status != grader.NotGraded || t.result.Failure == nil
-	})
+	var open []TestGrade
+	for _, t := range g.Tests {
+		if t.Status == grader.NotGraded && t.result.Failure != nil {
+			open = append(open, t)
+		}
+	}
 	if len(open) == 0 {
 		return
 	}

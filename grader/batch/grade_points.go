@@ -47,13 +47,13 @@ type Grade struct {
 	rejectedAttempt *Grade          // the last attempt, if it could not be fully tested and an earlier one counts
 	partsNotDue     []string        // the parts that aren't due yet, which the feedback omits; set by Report
 	inDoubt         bool            // the answer to an open question may change the points; set by Report
+	excused         bool            // the grade book of an LMS excuses the student from this lab; set by Report
 	reportWaits     bool            // the feedback archives leave the student out, because of an open question; set by Report
 
-	record     *Record     // the attempt's stored result; nil after dropRecords
+	record     *Record     // the attempt's stored result; only an outline, except after withDetails
 	lab        *grader.Lab // the version of the lab that the attempt was graded with
 	course     *Course     // the course file that the points come from
-	replayPage string      // the path of feedback.html, relative to the results folder, or ""
-	replayTest string      // the test whose failing run was kept for feedback.html, as "part/test"
+	replayTest string      // the test whose failing run feedback.html replays, as "part/test", or ""
 	// interviewPage is the path of the page with questions for an oral exam, or "".
 	interviewPage string
 	// previousFinal is the value that Final had before the class's grades last changed, or nil if the student had no

@@ -291,6 +291,11 @@ func TestAllReportsHaveTheSamePointsAndNotes(t *testing.T) {
 
 		c.wantEqual("the batch", g.Final, want.Points)
 		c.wantEqual("Gradescope", uploaded.Score, want.Points)
+		for _, p := range want.Parts {
+			if points := twoDecimals(p.Points) + "/" + twoDecimals(p.Max); !strings.Contains(markdown.String(), points) {
+				c.Errorf("want the points %s of the part %s in:\n%s", points, p.Name, &markdown)
+			}
+		}
 		for _, text := range []string{terminal.String(), markdown.String(), uploaded.Output, string(g.feedbackText(v))} {
 			plain := strings.ReplaceAll(strings.Join(strings.Fields(text), " "), `\`, "")
 			for _, note := range want.PointNotes {
@@ -298,6 +303,18 @@ func TestAllReportsHaveTheSamePointsAndNotes(t *testing.T) {
 					c.Errorf("want %q once in:\n%s", note, text)
 				}
 			}
+		}
+	})
+}
+
+func TestAnOutlineEarnsTheSamePoints(t *testing.T) {
+	forRandomCases(t, func(c pointsCase) {
+		grade := func(res *grader.Result) *Grade {
+			return gradeOf(&c.course, c.program.Lab(), Entry{}, &Record{Verdict: verdict.Graded, Result: res, Spec: Spec{Rules: res.Rules}})
+		}
+		whole, outline := indentedJSON(grade(c.verdict())), indentedJSON(grade(c.verdict().Outline()))
+		if !bytes.Equal(whole, outline) {
+			c.Errorf("the outline has the grade\n%s\nexpected\n%s", outline, whole)
 		}
 	})
 }

@@ -18,12 +18,14 @@ import (
 // score converts the test results in a record to the course's points. It applies no caps or penalties.
 func (a *assignment) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, course: a.course}
-	results := make(map[string]*grader.TestResult)
+	tests := len(labTests(lab))
+	results := make(map[string]*grader.TestResult, tests)
 	if r.Result != nil {
 		g.Hash = r.Result.Hash
 		for _, p := range r.Result.Parts {
-			for k, t := range p.Tests {
-				results[t.Part+"/"+t.Name] = &p.Tests[k]
+			for k := range p.Tests {
+				t := &p.Tests[k]
+				results[t.Part+"/"+t.Name] = t
 			}
 		}
 	}
@@ -40,6 +42,7 @@ func (a *assignment) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 		points = a.pointsIn(lab)
 	}
 
+	g.Tests = slices.Grow(g.Tests, tests)
 	if a.course.Tests.Further == extraAdvice {
 		g.extraTests = []TestGrade{}
 	}
@@ -60,8 +63,8 @@ func (a *assignment) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 func (a *assignment) scorePart(g *Grade, p *script.Part, points pointsTable, results map[string]*grader.TestResult) {
 	policy := score.Policy{NoFloor: points.noFloor[p]}
 
-	var grades []TestGrade
-	var tests []score.Test
+	first := len(g.Tests)
+	tests := make([]score.Test, 0, len(p.Tests))
 	for i, t := range p.Tests {
 		if a.matchesTest(a.course.Tests.Drop, t) {
 			continue
@@ -82,16 +85,16 @@ func (a *assignment) scorePart(g *Grade, p *script.Part, points pointsTable, res
 			policy.EnforceAdvice = append(policy.EnforceAdvice, name)
 			facts.Advice = g.lab.EnforceAdvice(asPassed(tg.result)).Status == grader.Failed
 		}
-		grades = append(grades, tg)
+		g.Tests = append(g.Tests, tg)
 		tests = append(tests, facts)
 	}
 
+	grades := g.Tests[first:]
 	for i, s := range score.Part(tests, policy) {
 		grades[i].setScore(g.lab, s)
 		g.Points += grades[i].Points
 		g.Max += grades[i].Max
 	}
-	g.Tests = append(g.Tests, grades...)
 }
 
 // factsOf returns the facts in a stored result, except for advice. res is nil if the test didn't run.
@@ -187,14 +190,17 @@ func asFailed(t *grader.TestResult) *grader.TestResult {
 
 // withholdDetails removes the source lines from g's results if the course hides them, and the names of hidden tests.
 func (g *Grade) withholdDetails() {
+	lists := [][]TestGrade{g.Tests, g.extraTests}
 	hidden := make(map[string]bool)
-	for _, t := range slices.Concat(g.Tests, g.extraTests) {
-		if t.Hidden {
-			hidden[t.Part+"/"+t.Name] = true
+	for _, tests := range lists {
+		for _, t := range tests {
+			if t.Hidden {
+				hidden[t.Part+"/"+t.Name] = true
+			}
 		}
 	}
 
-	for _, tests := range [][]TestGrade{g.Tests, g.extraTests} {
+	for _, tests := range lists {
 		for i := range tests {
 			t := &tests[i]
 			if t.result != nil && g.course.Feedback.HideLines {

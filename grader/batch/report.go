@@ -85,10 +85,8 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 		return err
 	}
 
-	if b.options.skipsUnchanged {
-		b.stamps = s.readStamps(b.folder, v, formats)
-	}
-	compared, err := b.runStep(b.comparisonStep(lab), func() (stepResult, error) {
+	b.stamps = s.readStamps(b.folder, v, formats)
+	compared, err := b.runStep(b.comparisonStep(lab), func(stepResult) (stepResult, error) {
 		err := s.detectCopies(b, b.folder.course, lab)
 		return stepResult{Notes: b.copyNotes}, err
 	})
@@ -118,28 +116,45 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 	if err := s.writeClassFiles(b, v, formats); err != nil {
 		return err
 	}
-	if err := s.writeStamps(b.stamps); err != nil {
-		return err
-	}
 
 	// Add the notes about copied code only now, because report.html must not contain them. Every batch repeats them,
 	// because their text doesn't change when different students match.
 	b.Notes = append(b.Notes, b.copyNotes...)
+	if err := s.cache.outlines.save(); err != nil {
+		return err
+	}
 
-	// Changed grades are found by comparing with grades.json, so write that file last. If this command is interrupted,
-	// the next command then still lists the changes.
-	b.listFile("grades.json")
-	return safewrite.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
+	// Changed grades are found by comparing with grades.json, so write it after all other reports. If this command is
+	// interrupted, the next command then still lists the changes.
+	_, err = b.runStep(b.bookStep(), func(stepResult) (stepResult, error) {
+		b.listFile("grades.json")
+		return stepResult{}, safewrite.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
+	})
+	if err != nil {
+		return err
+	}
+	return s.writeStamps(b.stamps)
 }
 
 // writeStudentFiles writes a student's feedback in all formats, and the page for the interview.
 func (s *Store) writeStudentFiles(b *GradeBook, g *Grade, v view, formats []export.Format) error {
-	r, err := b.runStep(b.studentStep(g), func() (stepResult, error) {
-		kept := s.readTrace(g.Key)
-		err := cmp.Or(s.writeFeedback(g, kept, v, b), s.writeInterview(g, kept, v, b), s.exportStudent(b, g, v, formats))
-		return stepResult{ReplayPage: g.replayPage, ReplayTest: g.replayTest, InterviewPage: g.interviewPage}, err
+	var detailed *Grade
+	r, err := b.runStep(b.studentStep(g), func(stepResult) (_ stepResult, err error) {
+		detailed, err = b.withDetails(g)
+		if err != nil {
+			return stepResult{}, err
+		}
+		kept, sheet := s.readTrace(g.Key), detailed.dueSheet(b.title(), v)
+		err = cmp.Or(s.writeFeedback(detailed, sheet, kept, v, b), s.writeInterview(detailed, kept, v, b),
+			s.exportStudent(b, detailed, sheet, v, formats))
+		return stepResult{ReplayTest: detailed.replayTest, InterviewPage: detailed.interviewPage}, err
 	})
-	g.replayPage, g.replayTest, g.interviewPage = r.ReplayPage, r.ReplayTest, r.InterviewPage
+	g.replayTest, g.interviewPage = r.ReplayTest, r.InterviewPage
+
+	// The class report needs the same details, so keep its sheet instead of reading the record again.
+	if detailed != nil && err == nil {
+		s.cache.sheets.put(b.stampOf(g), compactJSON(detailed.sheet(b.title(), v.forInstructor())))
+	}
 	return err
 }
 
@@ -233,6 +248,7 @@ func (r *review) finish(u *uploader) error {
 	if err := u.write(); err != nil {
 		return err
 	}
+	u.noteExcused()
 	r.noteGrades(u.past)
 	if !r.options.passesFreeDaysOn {
 		r.noteFreshFreeDays(u.past)

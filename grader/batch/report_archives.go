@@ -4,9 +4,9 @@ package batch
 // (LMS). Canvas and Moodle decide by the name of each file in the archive which student receives it.
 
 import (
+	"archive/zip"
+	"bytes"
 	"cmp"
-	"fmt"
-	"html"
 	"io"
 	"os"
 	"path"
@@ -18,15 +18,15 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
-// A feedbackAddress tells Canvas or Moodle who receives a feedback file. Moodle needs a name and a participant number.
-// Canvas needs the name of a file in the student's current submission.
+// A feedbackAddress tells Canvas or Moodle who receives a feedback file.
 type feedbackAddress struct {
-	name, number, file string
-	team               string // the team's name if all its members may receive the file, else ""
+	lms.Recipient
+	team string // the team's name if all its members may receive the file, else ""
 }
 
 // In Canvas, the feedback file must have the same name as one of the student's files. feedbackFileTypes matches the
@@ -47,12 +47,12 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 			// An attempt without an author belongs to a group. Students without a group are in Moodle's default group,
 			// which has no number and so can't receive feedback.
 			if a.System == system && a.Author() == nil {
-				return feedbackAddress{name: a.ID, number: a.Number, team: a.ID}, a.Number != "" && s.StillIn(a)
+				return feedbackAddress{lms.Recipient{Name: a.ID, Number: a.Number}, a.ID}, a.Number != "" && s.StillIn(a)
 			}
 		}
 		// In a group assignment, Moodle would take a participant's number for that of a group.
 		hasAddress := s.Numbers[system] != "" && (g.Path != "" || s.Team == "")
-		return feedbackAddress{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, hasAddress
+		return feedbackAddress{Recipient: lms.Recipient{Name: cmp.Or(g.Name, g.ID), Number: s.Numbers[system]}}, hasAddress
 	}
 
 	a := s.LastInCanvas()
@@ -74,8 +74,8 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 	}
 	for _, kind := range feedbackFileTypes {
 		for _, f := range files {
-			to.file = path.Base(f.Path)
-			if kind.MatchString(to.file) && lms.Single(to.file).System == system {
+			to.File = path.Base(f.Path)
+			if kind.MatchString(to.File) && lms.Single(to.File).System == system {
 				return to, true
 			}
 		}
@@ -127,19 +127,32 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 
 	var parcels []feedbackParcel
 	for _, to := range all {
-		g := readers[to][0]
-		p := feedbackParcel{to: to, firstReader: g, replayPage: g.replayPage}
+		p := feedbackParcel{to: to, firstReader: readers[to][0]}
 		if to.team != "" {
-			team := b.teamGrade(to.team, readers[to])
-			p.text, p.replayPage = team.feedbackText(v), team.replayPage
+			p.team = b.teamGrade(to.team, readers[to])
 		}
+		p.inputs = b.parcelInputs(p)
 		parcels = append(parcels, p)
 	}
 
 	b.listFile(name)
-	_, err := b.runStep(b.archiveStep(name, parcels), func() (stepResult, error) {
-		pack := func(out io.Writer) error { return s.packFeedback(out, system, parcels, v.lang) }
-		return stepResult{}, safewrite.Create(filepath.Join(s.dir, name), pack)
+	_, err := b.runStep(b.archiveStep(name, parcels), func(last stepResult) (result stepResult, err error) {
+		archive := filepath.Join(s.dir, name)
+		err = safewrite.Create(archive, func(out io.Writer) (err error) {
+			// The earlier archive must be closed before it is replaced, because Windows can't rename over an open file.
+			var earlier []*zip.File
+			if last.Parcels != nil {
+				z, err := zip.OpenReader(archive)
+				if err != nil {
+					return err
+				}
+				defer z.Close()
+				earlier = z.File
+			}
+			result.Parcels, err = b.packFeedback(lms.NewFeedbackWriter(out, system, earlier), parcels, last.Parcels, v)
+			return err
+		})
+		return result, err
 	})
 	return err
 }
@@ -148,41 +161,54 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 type feedbackParcel struct {
 	to          feedbackAddress
 	firstReader *Grade
-	text        []byte // the feedback for a team; nil stands for the first reader's feedback.txt
-	replayPage  string // the path of the first reader's feedback.html, or "" if the parcel has no page
+	team        *Grade // the grade that a team may see; nil stands for the first reader's own feedback
+	inputs      string // the result of parcelInputs
 }
 
-// packFeedback writes an archive with the parcels, whose texts are in the language lang.
-func (s *Store) packFeedback(out io.Writer, system lms.System, parcels []feedbackParcel, lang string) (err error) {
-	w := lms.NewFeedbackWriter(out, system)
+// packFeedback writes an archive with the parcels, and returns the inputs of those that it contains. `earlier` has the
+// same for w's earlier archive, from which it copies the unchanged parcels.
+func (b *GradeBook) packFeedback(
+	w *lms.FeedbackWriter, parcels []feedbackParcel, earlier []string, v view,
+) (packed []string, err error) {
+	earlier = slices.Sorted(slices.Values(earlier))
 	for _, p := range parcels {
-		if p.text == nil {
-			p.text, err = os.ReadFile(filepath.Join(s.dir, "students", p.firstReader.ID, "feedback.txt"))
+		if w.Has(p.to.Recipient) {
+			continue
 		}
-		var page []byte
-		if p.replayPage != "" && err == nil {
-			page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(p.replayPage)))
+		if _, isUnchanged := slices.BinarySearch(earlier, p.inputs); isUnchanged {
+			err = w.Copy(p.to.Recipient)
+		} else {
+			err = b.addParcel(w, p, v)
 		}
-		if page == nil && system == lms.Moodle { // every student gets a page there, which replaces an outdated replay
-			page = textPage(string(p.text), lang)
+		if err != nil {
+			return nil, err
 		}
-		files := []lms.File{{Path: p.to.file, Name: p.to.file}}
-		if err := cmp.Or(err, w.Add(p.to.name, p.to.number, files, p.text, page)); err != nil {
+		packed = append(packed, p.inputs)
+	}
+	return packed, w.Close()
+}
+
+func (b *GradeBook) addParcel(w *lms.FeedbackWriter, p feedbackParcel, v view) error {
+	s := b.folder.store
+	if p.team == nil {
+		dir := filepath.Join(s.dir, "students", p.firstReader.ID)
+		text, textErr := os.ReadFile(filepath.Join(dir, "feedback.txt"))
+		page, pageErr := os.ReadFile(filepath.Join(dir, "feedback.html"))
+		if err := cmp.Or(textErr, pageErr); err != nil {
 			return err
 		}
+		return w.Add(p.to.Recipient, text, page)
 	}
-	return w.Close()
-}
 
-// textPage returns an HTML page that shows a plain text. The text's first line is the title, and a screen reader
-// chooses its voice by lang.
-func textPage(text, lang string) []byte {
-	const page = `<!doctype html><html lang="%s"><meta charset="utf-8">
-<meta name="viewport" content="width=device-width"><title>%s</title>
-<main><pre style="white-space: pre-wrap; overflow-wrap: anywhere">%s</pre></main>
-`
-	title, _, _ := strings.Cut(text, "\n")
-	return fmt.Appendf(nil, page, html.EscapeString(cmp.Or(lang, "en")), html.EscapeString(title), html.EscapeString(text))
+	team, err := b.withDetails(p.team)
+	if err != nil {
+		return err
+	}
+	var page bytes.Buffer
+	if err := export.WriteFeedbackPage(&page, team.dueSheet(b.title(), v), team.replay(s.readTrace(team.Key), v)); err != nil {
+		return err
+	}
+	return w.Add(p.to.Recipient, team.feedbackText(v), page.Bytes())
 }
 
 // teamGrade returns the grade to show in feedback that a whole team receives. It omits adjustments for individual
@@ -211,9 +237,6 @@ func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 		team.Steps = append(caps, i18n.New(
 			"These are the points of the team's last submission. Your own grade is in the grade book.",
 			"这是小组最后一次提交的得分。你自己的成绩请看成绩册。"))
-		if team.record == g.record {
-			team.replayPage = g.replayPage
-		}
 	}
 
 	team.ID = name

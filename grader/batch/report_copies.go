@@ -43,13 +43,13 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 			return err
 		}
 	}
-	r := newWorkReader(b.folder, lab, parseGiven(given))
+	r := b.newWorkReader(lab, parseGiven(given))
 	works, err := r.readAll(b.Students)
 	if err != nil {
 		return err
 	}
 
-	groups, undecided := similar.Find(works, c.starter(lab, works))
+	groups, undecided := similar.Find(works, c.starter(lab, r.results))
 	if len(groups) > 0 {
 		b.copyNotes = append(b.copyNotes, i18n.Sprintf(
 			"Groups of students with matching code: %d. similar.txt has the names and the lines",

@@ -1,12 +1,11 @@
 package batch
 
-// This file chooses the attempts that are compared, and reads their code. It reads the stored submissions and not the
-// records, so the comparison doesn't depend on the release that graded them.
+// This file chooses the attempts that are compared, and reads their code. It parses the stored submissions instead of
+// using Record.Functions, so the comparison doesn't depend on the release that graded them.
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
-	"io/fs"
 	"math"
 	"os"
 	"path"
@@ -25,12 +24,21 @@ type workReader struct {
 	lab    *grader.Lab
 	given  *similar.Given
 	codes  map[string]*similar.Code // by the submission's hash
+	// settings is the hash of hasher.addCodeSettings.
+	settings string
+	// results has the outlines of the compared attempts that ran.
+	results []*grader.Result
 	// teamAttempts has the attempts of each student's teams, including those that count only for another member.
 	teamAttempts map[*roster.Student][]*roster.Attempt
 }
 
-func newWorkReader(f *folder, lab *grader.Lab, given *similar.Given) *workReader {
-	r := &workReader{f, lab, given, make(map[string]*similar.Code), make(map[*roster.Student][]*roster.Attempt)}
+func (b *GradeBook) newWorkReader(lab *grader.Lab, given *similar.Given) *workReader {
+	f := b.folder
+	b.stamps.hasher.addCodeSettings(f, lab)
+	r := &workReader{
+		folder: f, lab: lab, given: given, settings: b.stamps.hasher.sum(),
+		codes: make(map[string]*similar.Code), teamAttempts: make(map[*roster.Student][]*roster.Attempt),
+	}
 	for _, s := range f.Students {
 		for _, a := range s.Attempts {
 			for _, member := range a.Team {
@@ -59,12 +67,13 @@ func (r *workReader) readAll(grades []*Grade) (works []similar.Work, _ error) {
 			seen[key] = true
 
 			_, record := r.folder.entry(g.student, a)
-			code, files, err := r.read(a.Submission)
-			if err != nil {
+			code, files, readErr := r.read(a.Submission)
+			behaviors, err := r.behaviors(record)
+			if err := cmp.Or(readErr, err); err != nil {
 				return nil, err
 			}
 			w := similar.Work{
-				Authors: authorsOf(g.student, a), Submission: a.Submission, Result: record.Result,
+				Authors: authorsOf(g.student, a), Submission: a.Submission, Behaviors: behaviors,
 				Code: code, Inherited: make(map[string]*similar.Code),
 			}
 			for _, member := range a.Team {
@@ -74,37 +83,81 @@ func (r *workReader) readAll(grades []*Grade) (works []similar.Work, _ error) {
 			}
 			works = append(works, w)
 
-			if a != g.attempt {
-				continue
-			}
-			for _, f := range files {
-				err := r.folder.store.writeJPlag(path.Join("submissions", g.ID), f.Path, f.Data)
-				// A file that wasn't compiled may have a name that this system doesn't allow, which must not stop the batch.
-				inFile := func(fn similar.Function) bool { return fn.File == f.Path }
-				if err != nil && slices.ContainsFunc(record.Functions, inFile) {
+			if a == g.attempt {
+				if err := r.export(g, files); err != nil {
 					return nil, err
 				}
 			}
 		}
 	}
-	return works, nil
+	return works, r.folder.store.cache.programs.save()
+}
+
+// export writes the files of a student's attempt for JPlag.
+func (r *workReader) export(g *Grade, files []submission.SourceFile) error {
+	store := r.folder.store
+	for _, f := range files {
+		err := store.writeJPlag(path.Join("submissions", g.ID), f.Path, f.Data)
+		if err == nil {
+			continue
+		}
+		// A file that wasn't compiled may have a name that this system doesn't allow, which must not stop the batch.
+		inFile := func(fn similar.Function) bool { return fn.File == f.Path }
+		if record := store.Record(g.Key); record != nil && slices.ContainsFunc(record.Functions, inFile) {
+			return err
+		}
+	}
+	return nil
+}
+
+// behaviors returns the behaviors in the record that an outline stands for, and adds the outline to r.results.
+func (r *workReader) behaviors(outline *Record) (similar.Behaviors, error) {
+	if outline.Result == nil {
+		return nil, nil
+	}
+	r.results = append(r.results, outline.Result)
+
+	store := r.folder.store
+	return remember(&store.cache.programs, outline.fileHash, func() (similar.Behaviors, error) {
+		whole, err := store.wholeRecord(outline)
+		if err != nil {
+			return nil, err
+		}
+		return similar.BehaviorsOf(whole.Result), nil
+	})
+}
+
+// A parsedProgram is a submission in the form in which it is compared, with the files that were used for that.
+type parsedProgram struct {
+	Code  *similar.Code
+	Files []submission.SourceFile
 }
 
 // read returns the code of a stored submission and its files. An upload that couldn't be unpacked has neither.
 func (r *workReader) read(hash string) (*similar.Code, []submission.SourceFile, error) {
-	if !isKey(hash) {
+	store := r.folder.store
+	if !isKey(hash) || !store.hasSubmission(hash) {
 		return new(similar.Code), nil, nil
 	}
-	name := r.folder.store.path("submissions", hash, ".zip")
-	data, err := os.ReadFile(name)
-	if errors.Is(err, fs.ErrNotExist) {
-		return new(similar.Code), nil, nil
-	} else if err != nil {
+
+	name := store.path("submissions", hash, ".zip")
+	p, err := remember(&store.cache.programs, r.settings+hash, func() (parsedProgram, error) { return r.parse(name) })
+	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", name, err)
+	}
+	r.codes[hash] = p.Code
+	return p.Code, p.Files, nil
+}
+
+// parse reads the named archive of a stored submission.
+func (r *workReader) parse(name string) (parsedProgram, error) {
+	data, err := os.ReadFile(name)
+	if err != nil {
+		return parsedProgram{}, err
 	}
 	stored, err := intake.Unpack("zip", data)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", name, err)
+		return parsedProgram{}, err
 	}
 
 	spec := r.folder.spec
@@ -112,11 +165,7 @@ func (r *workReader) read(hash string) (*similar.Code, []submission.SourceFile, 
 		Files: stored.FS(), Folder: spec.Folder, Edition: spec.Profile,
 		Lab: r.lab.Submission(), OnReference: spec.Raft.IsReference(), GoVersion: spec.Go,
 	}, r.given)
-	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", name, err)
-	}
-	r.codes[hash] = code
-	return code, files, nil
+	return parsedProgram{code, files}, err
 }
 
 // inherit adds the code of the attempts that a student's teams made up to a ledger entry, whether or not they count. It

@@ -105,18 +105,15 @@ func goFiles(folder fs.FS, dir string) (files []submission.SourceFile, err error
 	return files, err
 }
 
-// starter returns how much of the class's starter code givenCode knows.
-func (c *Course) starter(lab *grader.Lab, works []similar.Work) similar.Starter {
+// starter returns how much of the class's starter code givenCode knows. Only the `results` of the programs that ran show
+// which course they were written for.
+func (c *Course) starter(lab *grader.Lab, results []*grader.Result) similar.Starter {
 	if c.givenFolder() != nil {
 		return similar.Declared
 	}
 
-	// Only a program that ran shows which course it was written for.
-	ran := func(w similar.Work) bool { return w.Result != nil }
-	isCheckout := func(w similar.Work) bool {
-		return ran(w) && w.Result.Edition != "" && w.Result.Edition != courseyear.Own
-	}
-	if skeletonOf(lab) == nil || !slices.ContainsFunc(works, ran) || slices.ContainsFunc(works, isCheckout) {
+	isCheckout := func(res *grader.Result) bool { return res.Edition != "" && res.Edition != courseyear.Own }
+	if skeletonOf(lab) == nil || results == nil || slices.ContainsFunc(results, isCheckout) {
 		return similar.Unknown
 	}
 	return similar.Skeleton

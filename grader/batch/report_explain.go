@@ -76,7 +76,11 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		"Tests: %s of %s points",
 		"测试：%s 分（满分 %s）", twoDecimals(g.Points), twoDecimals(g.Max)))
 	if g.record.Result != nil {
-		shown, _ := g.visibleResult(false)
+		detailed, err := b.withDetails(g)
+		if err != nil {
+			return nil, err
+		}
+		shown, _ := detailed.visibleResult(false)
 		notes := shown.PointNotes
 		shown.PointNotes = nil // each note gets a separate line
 		tallyIn := func(lang string) string { return strings.ReplaceAll(report.Tally(shown, lang), "\n", "\n  ") }

@@ -19,9 +19,9 @@ import (
 // sheet converts a grade to the input of package export.
 func (g *Grade) sheet(title string, v view) *export.Sheet {
 	s := &export.Sheet{
-		Student: g.ID, Name: g.Name, Page: g.replayPage, Player: g.replayTest, Interview: g.interviewPage,
-		Before: g.previousFinal, Title: title,
-		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
+		Student: g.ID, Name: g.Name, Page: g.feedbackPath(), Player: g.replayTest, Interview: g.interviewPage,
+		Title: title,
+		Lang:  v.lang, Verdict: g.Verdict.Text().In(v.lang),
 		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.hideTests,
 	}
 	for _, step := range g.otherSteps() {
@@ -32,6 +32,8 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	switch g.Verdict {
 	case verdict.Graded:
 		s.Facts = export.FactsOf(g.record.Result, o.HideSeeds)
+		capped, _ := g.cappedResult(v.hideTests)
+		s.Parts = export.PartsOf(capped)
 		shown, _ := g.visibleResult(v.hideTests)
 		s.Tally = report.Tally(shown, v.lang)
 		s.Further = report.FurtherAdvice(shown, o)
@@ -101,18 +103,23 @@ var (
 // title returns the heading of the reports.
 func (b *GradeBook) title() string { return cmp.Or(b.Course, b.Lab) }
 
+// dueSheet returns the sheet for a student's feedback, which omits the parts that aren't due yet.
+func (g *Grade) dueSheet(title string, v view) *export.Sheet {
+	sheet := g.onlyDueParts().sheet(title, v)
+	sheet.Student = g.displayName()
+	return sheet
+}
+
 // exportStudent writes a grade in the given formats. It removes the files of all other formats, because they may be
-// out of date.
-func (s *Store) exportStudent(b *GradeBook, g *Grade, v view, formats []export.Format) error {
-	seen := g.sheet(b.title(), v)
-	// The Markdown feedback omits the parts that aren't due yet. The formats for Gradescope and GitHub Classroom
-	// keep these parts, because the student is working on them.
-	due := seen
+// out of date. `due` is the result of dueSheet.
+func (s *Store) exportStudent(b *GradeBook, g *Grade, due *export.Sheet, v view, formats []export.Format) error {
+	// The formats for Gradescope and GitHub Classroom keep the parts that aren't due yet, because the student is working
+	// on them.
+	seen := due
 	if g.partsNotDue != nil {
-		due = g.onlyDueParts().sheet(b.title(), v)
+		seen = g.sheet(b.title(), v)
+		seen.Student = due.Student
 	}
-	seen.Student = g.displayName()
-	due.Student = g.displayName()
 
 	for f, pattern := range studentFiles {
 		if err := s.writeOrRemove(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
@@ -130,23 +137,37 @@ func (s *Store) exportStudent(b *GradeBook, g *Grade, v view, formats []export.F
 	return nil
 }
 
-// writeClassFiles writes the files that cover all students. To save memory, it drops the test results from b, so it
-// must run after all other code that reads them.
+// writeClassFiles writes the files that cover all students.
 func (s *Store) writeClassFiles(b *GradeBook, v view, formats []export.Format) error {
-	s.records.Clear()
-	_, err := b.runStep(b.classStep(), func() (stepResult, error) {
+	_, err := b.runStep(b.classStep(), func(stepResult) (stepResult, error) {
 		var all []*export.Sheet
 		for _, g := range b.Students {
-			all = append(all, g.sheet(b.title(), v.forInstructor()))
-			g.dropRecords()
+			sheet, err := b.classSheet(g, v)
+			if err != nil {
+				return stepResult{}, err
+			}
+			all = append(all, sheet)
 		}
-		return stepResult{}, s.exportClass(b, v, formats, b.title(), all)
+		return stepResult{}, cmp.Or(s.cache.sheets.save(), s.exportClass(b, v, formats, b.title(), all))
 	})
-
-	for _, g := range b.Students {
-		g.dropRecords() // the step may have been skipped
-	}
 	return err
+}
+
+// classSheet returns a student's sheet for the files that cover all students. It reads the student's records only if the
+// student's own files have changed.
+func (b *GradeBook) classSheet(g *Grade, v view) (*export.Sheet, error) {
+	sheet, err := remember(&b.folder.store.cache.sheets, b.stampOf(g), func() (*export.Sheet, error) {
+		detailed, err := b.withDetails(g)
+		if err != nil {
+			return nil, err
+		}
+		return detailed.sheet(b.title(), v.forInstructor()), nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	sheet.Before, sheet.Excused = g.previousFinal, g.excused
+	return sheet, nil
 }
 
 // classReportSheets returns copies of the sheets for the class report, which shows names instead of IDs and omits the
@@ -238,15 +259,4 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 		}
 	}
 	return nil
-}
-
-// dropRecords clears g's references to test results, so that they can be garbage collected.
-func (g *Grade) dropRecords() {
-	g.record = nil
-	g.rejectedAttempt = nil
-	g.extraTests = nil
-	for i := range g.Tests {
-		g.Tests[i].record = nil
-		g.Tests[i].result = nil
-	}
 }

@@ -244,7 +244,10 @@ func (o output) visibleText() string {
 // batchOutputs returns the files in a lab's results folder that have the total of the student in the given row.
 func batchOutputs(c *testCourse, lab string, row int) (all []output) {
 	id := []string{"ada", "bob"}[row]
-	for _, name := range []string{"students/*/feedback.txt", "students/*/feedback.md", "students/*/classroom.json", "gradescope/*.json"} {
+	for _, name := range []string{
+		"students/*/feedback.txt", "students/*/feedback.md", "students/*/feedback.html", "students/*/classroom.json",
+		"gradescope/*.json",
+	} {
 		name = strings.Replace(name, "*", id, 1)
 		all = append(all, output{name: name, text: c.read(c.out, lab, name)})
 	}

@@ -1,6 +1,6 @@
 package batch
 
-// This file lists the inputs and outputs of the steps that a course can skip. If the code of a step reads something
+// This file lists the inputs and outputs of the steps that Report can skip. If the code of a step reads something
 // new, add it here. Otherwise a kept results folder would have other files than an empty one.
 
 import (
@@ -21,13 +21,8 @@ import (
 func (b *GradeBook) comparisonStep(lab *grader.Lab) step {
 	f := b.folder
 	inputs := func(h *hasher) {
-		given, err := f.course.givenCode(lab)
-		h.err = cmp.Or(h.err, err)
-		for _, file := range given {
-			h.add(file.Path, sha256.Sum256(file.Data))
-		}
-		h.addLab(lab)
-		h.add(f.spec, f.course.Feedback.Lang, f.course.Given != "")
+		h.addCodeSettings(f, lab)
+		h.add(f.course.Feedback.Lang, f.course.Given != "")
 
 		// Attempts that don't count matter too, because a student inherits the code of earlier teams.
 		for _, s := range f.Students {
@@ -39,11 +34,22 @@ func (b *GradeBook) comparisonStep(lab *grader.Lab) step {
 		for _, g := range b.Students {
 			for _, a := range g.comparedAttempts() {
 				_, record := f.entry(g.student, a)
-				h.add(g.ID, attemptKey(a), record.Verdict, a == g.attempt)
+				h.add(g.ID, attemptKey(a), record.fileHash, a == g.attempt)
 			}
 		}
 	}
 	return step{name: "comparison", inputs: inputs, outputs: []string{"similar.txt", "similar.json", "jplag"}}
+}
+
+// addCodeSettings adds the inputs with which workReader reads any submission.
+func (h *hasher) addCodeSettings(f *folder, lab *grader.Lab) {
+	given, err := f.course.givenCode(lab)
+	h.err = cmp.Or(h.err, err)
+	for _, file := range given {
+		h.add(file.Path, sha256.Sum256(file.Data))
+	}
+	h.addLab(lab)
+	h.add(f.spec)
 }
 
 // addLab adds the files of a lab. Its Hash covers only the tests, and not, for example, the hints.
@@ -80,12 +86,16 @@ func (b *GradeBook) studentStep(g *Grade) step {
 
 func (g *Grade) stepName() string { return "students/" + g.ID }
 
-// addGrade adds the fields of a grade that reports show. The keys stand for the test results, which they determine. Only
-// the verdict and its reason can depend on the machine.
+// addGrade adds the fields of a grade that reports show. The tests are left out, because they follow from the settings
+// and from the record that counts for each part.
 func (h *hasher) addGrade(g *Grade) {
-	h.add(g, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.extraTests, g.record.Advice)
-	for _, t := range slices.Concat(g.Tests, g.extraTests) {
-		h.add(t.record.Key) // the tests have different keys if the parts have separate deadlines
+	withoutTests := *g
+	withoutTests.Tests = nil
+	h.add(withoutTests, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.record.fileHash)
+	for i, t := range g.Tests {
+		if i == 0 || t.record != g.Tests[i-1].record {
+			h.add(i, t.record.Key, t.record.fileHash)
+		}
 	}
 
 	h.add(g.rejectedAttempt != nil)
@@ -94,18 +104,32 @@ func (h *hasher) addGrade(g *Grade) {
 	}
 }
 
-// stampOf returns the hash of the inputs and outputs of g's studentStep, which must have run already. A later step adds
-// this hash to its inputs, so that it runs again whenever the student's files change.
-func (b *GradeBook) stampOf(g *Grade) string { return b.stamps.current[g.stepName()].Hash }
+// stampOf returns the stamp of g's studentStep, which must have run already. A later step adds it to its inputs, so that
+// it runs again whenever the student's files change.
+func (b *GradeBook) stampOf(g *Grade) string {
+	done := b.stamps.current[g.stepName()]
+	return done.Inputs + done.Outputs
+}
 
 // archiveStep describes packFeedback.
 func (b *GradeBook) archiveStep(name string, parcels []feedbackParcel) step {
 	inputs := func(h *hasher) {
 		for _, p := range parcels {
-			h.add(p.to.name, p.to.number, p.to.file, p.text, p.replayPage, b.stampOf(p.firstReader))
+			h.add(p.inputs)
 		}
 	}
 	return step{name: name, inputs: inputs, outputs: []string{name}}
+}
+
+// parcelInputs returns a hash of everything that a parcel's entries in the archive depend on.
+func (b *GradeBook) parcelInputs(p feedbackParcel) string {
+	h := b.stamps.hasher
+	h.add(p.to.Recipient, b.stampOf(p.firstReader))
+	if p.team != nil {
+		h.addGrade(p.team)
+		h.addFiles("traces/" + p.team.Key + ".json")
+	}
+	return h.sum()
 }
 
 // classStep describes exportClass.
@@ -113,10 +137,23 @@ func (b *GradeBook) classStep() step {
 	inputs := func(h *hasher) {
 		h.add(b.stamps.settings, b.options.heading, b.Scope(), b.Notes, b.Unresolved, b.Waiting)
 		for _, g := range b.Students {
-			h.add(b.stampOf(g), g.previousFinal)
+			h.add(b.stampOf(g), g.previousFinal, g.excused)
 		}
 	}
 	return step{name: "class", inputs: inputs, outputs: append(slices.Sorted(maps.Values(classFiles)), "report.html")}
+}
+
+// bookStep describes GradeBook.writeJSON.
+func (b *GradeBook) bookStep() step {
+	inputs := func(h *hasher) {
+		withoutGrades := *b
+		withoutGrades.Students = nil
+		h.add(withoutGrades)
+		for _, g := range b.Students {
+			h.add(b.stampOf(g))
+		}
+	}
+	return step{name: "grades.json", inputs: inputs, outputs: []string{"grades.json"}}
 }
 
 // readStamps returns the stamps of a results folder.
@@ -131,32 +168,33 @@ func (s *Store) readStamps(f *folder, v view, formats []export.Format) *stamps {
 	return all
 }
 
-// runStep calls `write`, unless the step's files are up to date.
-func (b *GradeBook) runStep(s step, write func() (stepResult, error)) (stepResult, error) {
-	if b.stamps == nil {
-		return write()
-	}
+// runStep calls `write`, unless the step's files are up to date. If these files are still as the last run has left them,
+// `write` receives the result of that run, and may reuse parts of them. Otherwise it receives the zero value.
+func (b *GradeBook) runStep(s step, write func(last stepResult) (stepResult, error)) (stepResult, error) {
 	h := b.stamps.hasher
 	h.add(Version(), runtime.Version()) // another release of Go may compress the same page differently
 	s.inputs(h)
 	inputs := h.sum()
-	stampOf := func(r stepResult) stamp {
-		h.add(inputs, r)
+	outputs := func(r stepResult) string {
+		h.add(r)
 		h.addFiles(s.outputs...)
-		return stamp{h.sum(), r}
+		return h.sum()
 	}
 
 	done, known := b.stamps.previous[s.name]
-	if !known || stampOf(done.stepResult).Hash != done.Hash {
+	if !known || outputs(done.stepResult) != done.Outputs {
+		done = stamp{}
+	}
+	if done.Inputs != inputs {
 		// Start with an empty list, to record also the patterns that another student's step has already listed.
 		listed := b.Files
 		b.Files = nil
-		result, err := write()
+		result, err := write(done.stepResult)
 		result.Listed, b.Files = b.Files, listed
 		if err != nil {
 			return stepResult{}, err
 		}
-		done = stampOf(result)
+		done = stamp{inputs, outputs(result), result}
 	}
 
 	for _, name := range done.Listed {

@@ -76,7 +76,7 @@ func (r *review) checkMachine() {
 	candidatesWhere := func(applies func(counted, current *Record) bool) subjectFunc {
 		return attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 			return !f.setsPoints(g) && slices.Contains(f.candidates(g.student), a) &&
-				applies(f.finalRecord(a.Submission), f.store.Record(f.spec.Key(a.Submission)))
+				applies(f.finalRecord(a.Submission), f.store.outline(f.spec.Key(a.Submission)))
 		})
 	}
 	remedy := i18n.New("To grade it again, add --regrade", "要重新评分，请加上 --regrade")

@@ -163,6 +163,7 @@ type batchRun struct {
 	entry        ledger.Entry                  // the ledger entry that this batch adds
 	submissions  map[string]*verdict.Rejection // this batch's submissions by hash; nil for a readable submission
 	downloads    intake.DownloadReader         // has a download open while the input is read
+	fileHashes   map[string][]byte             // see hashOfFile
 
 	mu           sync.Mutex // guards `done`, `graded`, and the calls of Options.Progress during grading
 	begin        time.Time  // when grading started, for Progress.Left
@@ -346,7 +347,7 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 			continue
 		}
 
-		if b.canReuse(o.Store.Record(g.key)) {
+		if b.canReuse(o.Store.outline(g.key)) {
 			b.reused++
 		} else if o.Shards == 0 || position%o.Shards == o.Shard-1 {
 			todo = append(todo, g)
@@ -436,7 +437,7 @@ func (b *batchRun) storeReply(g *grading, r *Reply) error {
 	}
 
 	// A regrade repeats a machine-dependent verdict under the same key, so the stored result may be in use.
-	switch stored := b.o.Store.Record(g.key).certainty(); {
+	switch stored := b.o.Store.outline(g.key).certainty(); {
 	case rec.certainty() < stored:
 		// The repetition failed, so the stored result stays.
 	case b.o.Regrade == PreviewRegrade && stored != noVerdict:
@@ -476,7 +477,7 @@ func (b *batchRun) saveAndSummarize(graded []*grading, before *pastBook) (*Summa
 	o := b.o
 	f := b.updated
 	for _, g := range graded {
-		if o.Store.Record(g.key) == nil {
+		if o.Store.outline(g.key) == nil {
 			return nil, fmt.Errorf("the record of %s is gone from the results folder", g.student)
 		}
 	}
@@ -510,7 +511,7 @@ func Count(store *Store, m *Manifest) *Summary {
 	keys := make(map[string]bool)
 	for _, e := range m.Entries {
 		keys[e.Key] = true
-		if r := store.Record(e.Key); r != nil {
+		if r := store.outline(e.Key); r != nil {
 			s.Verdicts[r.Verdict]++
 		} else {
 			s.OtherShards++

@@ -6,14 +6,11 @@ package batch
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
-	"github.com/raftlab/raftlab/grader/internal/course/intake"
-	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -46,6 +43,10 @@ func (b *batchRun) addInput(ctx context.Context) (announce func(), err error) {
 		if err := b.readAttempt(ctx, &in.Attempts[i]); err != nil {
 			return nil, err
 		}
+	}
+
+	if err := o.Store.cache.uploads.save(); err != nil {
+		return nil, err
 	}
 
 	b.entry.Course, err = o.Store.newCourseVersion(b.old.log, o.Course)
@@ -125,53 +126,6 @@ func (b *batchRun) checkInput() error {
 		return err
 	}
 	return checkUpload(b.updated.Roster, b.o.Class.Books, b.o.Course, b.lab)
-}
-
-// readAttempt reads and stores the code of an attempt, and sets a.Submission to its hash. Unreadable code is recorded
-// as a rejection and is not an error.
-func (b *batchRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	files, err := (&Student{Path: a.Path, Files: a.Files, Commit: a.Commit, Folder: a.Folder}).read(ctx, &b.downloads)
-	if ctx.Err() != nil {
-		return ctx.Err()
-	}
-	return b.storeAttempt(a, files, err)
-}
-
-// storeAttempt records the outcome of reading an attempt and sets a.Submission. If err is nil, it stores the files in
-// the results folder. Otherwise it adds a rejection to b.submissions.
-func (b *batchRun) storeAttempt(a *ledger.Attempt, files *intake.Files, err error) error {
-	if err == nil {
-		// If an earlier upload of this student could not be opened, these files may be a readable copy of it. Remember
-		// the earlier hash, so that the two can be recognized as one attempt.
-		if hash := rejectionHash(a.ID, verdict.Unreadable); b.old.recordKeys[hash] != nil {
-			a.Unreadable = hash
-		}
-		a.Submission = files.Hash()
-		a.WithoutData = intake.HashWithoutData(files)
-		b.submissions[a.Submission] = nil
-		b.old.hasCodeCache[a.Submission] = slices.ContainsFunc(intake.Names(files), isGoFile)
-		if b.o.Store.hasSubmission(a.Submission) {
-			return nil
-		}
-		return b.o.Store.putSubmission(a.Submission, files.Zip())
-	}
-
-	var rejection *verdict.Rejection
-	if !errors.As(err, &rejection) {
-		// The student is not at fault: the machine failed, or the roster has a wrong path. Leave this student ungraded
-		// and continue with the others.
-		b.notify(i18n.Sprintf("The submission of %s can't be read: %v", "无法读取 %s 的提交：%v", a.ID, err))
-		a.Failed = true
-		rejection = &verdict.Rejection{Verdict: verdict.Ungraded, Reason: i18n.Message(err), Advice: i18n.New(
-			"Fix the roster or the folder, and run the batch again.",
-			"请修正名单或文件夹，然后重新运行。")}
-	}
-	a.Submission = rejectionHash(a.ID, rejection.Verdict)
-	b.submissions[a.Submission] = rejection
-	return nil
 }
 
 // announceSupersededAttempts lists the students whose newly passed code doesn't count, because another of their

@@ -93,7 +93,11 @@ func RunSemester(
 			return nil, err
 		}
 	}
-	return s.finish()
+	out, err := s.finish()
+	if err != nil {
+		return nil, err
+	}
+	return out, s.show(out)
 }
 
 // semesterRun is the state of one RunSemester.
@@ -324,6 +328,9 @@ func (s *semesterRun) writeIntoCourse() (written []string, err error) {
 		files = append(files, keptFile{lock, fmt.Appendf(nil, text, Version(), gorelease.Name(s.goRelease))})
 	}
 
+	if err := s.saveReportedGrades(); err != nil {
+		return nil, err
+	}
 	for _, l := range s.labs {
 		if l.history.exists() {
 			files = append(files, keptFile{l.path(semester.HistoryFile), indentedJSON(l.history)})
@@ -359,7 +366,7 @@ func (s *semesterRun) removeOutdatedLabs() error {
 // removeDerivedFiles deletes everything that a batch wrote into a lab's results folder, except for the gradings.
 func removeDerivedFiles(dir string) error {
 	return removeReports(dir, "facts", "students", "gradescope", "interviews", "batch.json", "highest.json",
-		"grades.json", "grades.previous.json", stampsFile)
+		"grades.json", "grades.previous.json")
 }
 
 // A keptFile is a file that grade writes, with its new contents.

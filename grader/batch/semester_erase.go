@@ -67,9 +67,11 @@ func (s *semesterRun) erase() error {
 	hadEntry, hadGrading := false, copies.hasGrading
 	for _, l := range s.labs {
 		entries := len(l.history.Students)
-		maps.DeleteFunc(l.history.Students, func(id string, h studentHistory) bool {
+		isStudent := func(id string, h studentHistory) bool {
 			return strings.EqualFold(id, name) || strings.EqualFold(h.Email, name)
-		})
+		}
+		maps.DeleteFunc(l.history.Students, isStudent)
+		maps.DeleteFunc(l.reported.Students, isStudent)
 		hadEntry = hadEntry || len(l.history.Students) < entries
 		hadGrading = l.forgetUnusedGradings() || hadGrading
 	}
@@ -99,6 +101,11 @@ func (s *semesterRun) erase() error {
 	default:
 		return asInputError(i18n.Errorf("nothing was erased, because the course stores nothing about %q",
 			"没有抹除任何内容，因为课程里没有保存 %q 的信息", name))
+	}
+
+	// The reports would otherwise write the student's outlines into a memo again.
+	for _, l := range s.startedLabs() {
+		l.store.cache = newCache(l.store.dir)
 	}
 	return copies.remove(s.request.EraseElsewhere)
 }

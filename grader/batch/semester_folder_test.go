@@ -10,6 +10,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"math/rand/v2"
 	"os"
@@ -450,7 +451,7 @@ func reportsIn(t *testing.T, dir string) map[string]string {
 		_, inLab, _ := strings.Cut(name, "/")
 		top, _, _ := strings.Cut(inLab, "/")
 		switch {
-		case slices.Contains(semester.CacheFolders, top), top == "facts":
+		case slices.Contains(semester.CacheFolders, top), top == "facts", top == memoDir:
 		case filepath.Base(name) == semester.MarkerFile, name == ".lock":
 		case len(data) > 20_000:
 			all[name] = fmt.Sprintf("%x", sha256.Sum256(data))
@@ -461,9 +462,10 @@ func reportsIn(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// damageReports deletes or edits a few random reports of the labs. An edit keeps the file's size.
+// damageReports deletes or edits a few random reports and memos of the labs. An edit keeps the file's size.
 func damageReports(t *testing.T, r *rand.Rand, dir string) {
-	for _, name := range slices.Sorted(maps.Keys(reportsIn(t, dir))) {
+	memos, _ := fs.Glob(os.DirFS(dir), "*/"+memoDir+"/*")
+	for _, name := range append(slices.Sorted(maps.Keys(reportsIn(t, dir))), memos...) {
 		if !strings.Contains(name, "/") || r.IntN(25) > 0 {
 			continue
 		}

@@ -25,6 +25,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 
@@ -98,9 +99,13 @@ func (l *labRun) readGradings() error {
 func (l *labRun) restore(name string) error {
 	from, to := filepath.Join(l.path(semester.GradingsDir), name), filepath.Join(l.store.dir, name)
 	kind, key := path.Dir(name), keyInName(name)
-	data, err := os.ReadFile(from)
+	buffer := fileBuffers.Get().(*bytes.Buffer)
+	defer fileBuffers.Put(buffer)
+
+	var checksum string
+	data, err := readInto(buffer, from)
 	if err == nil && kind != "labs" {
-		data, err = withoutChecksum(data)
+		data, checksum, err = withoutChecksum(data)
 	}
 	if err != nil {
 		return l.errDamagedGrading(from, err)
@@ -111,7 +116,7 @@ func (l *labRun) restore(name string) error {
 		if err := safewrite.Write(to, data); err != nil {
 			return err
 		}
-		if l.store.Record(key) == nil {
+		if l.store.outlineOf(key, data, checksum) == nil {
 			return l.errDamagedGrading(from, i18n.Errorf("it is not the grading with this key", "它不是这个键对应的评分记录"))
 		}
 	case "labs":
@@ -142,7 +147,7 @@ func (l *labRun) errDamagedGrading(name string, cause error) error {
 // that the next run must repeat, and a rejected upload, which every run reads again.
 func (l *labRun) keep(keys []string) {
 	for _, key := range keys {
-		r := l.store.Record(key)
+		r := l.store.outline(key)
 		if r == nil || l.kept[r.Submission] != "" || l.batch.submissions[r.Submission] != nil {
 			continue
 		}
@@ -160,7 +165,7 @@ func (l *labRun) keep(keys []string) {
 func (l *labRun) checkMixedGradings() error {
 	b := l.batch
 	for _, key := range append(l.storedKeys(), slices.Sorted(maps.Values(l.kept))...) {
-		spec := l.store.Record(key).Spec.settings()
+		spec := l.store.outline(key).Spec.settings()
 		if changes := spec.changes(new(l.spec.settings())); changes != nil && b.keepResults {
 			return i18n.Errorf("the gradings in %s differ in %v, perhaps after a merge. To grade everyone in the same way: %s",
 				"%s 里的评分记录在这些方面不一致（可能是合并造成的）：%v。要用同样的方式为所有人评分：%s",
@@ -194,13 +199,13 @@ func (l *labRun) checkSuccessors() error {
 		return nil
 	}
 	for _, old := range l.storedKeys() {
-		submission := l.store.Record(old).Submission
+		submission := l.store.outline(old).Submission
 		if key := l.keys[submission]; key != "" && l.kept[submission] == "" {
 			return l.inputError(i18n.Errorf(
 				"the regrade was not accepted, because it gives no result for a submission that has one: %v. "+
 					"To see who is affected: %s",
 				"没有采用重新评分的结果，因为有一份已评过的提交这次没有结果：%v。要查看哪些学生受到影响：%s",
-				l.store.Record(key).Reason, l.regradeCommand()))
+				l.store.outline(key).Reason, l.regradeCommand()))
 		}
 	}
 	return nil
@@ -289,12 +294,33 @@ func withChecksum(object []byte) ([]byte, error) {
 	return fmt.Appendf(nil, "%s%s\",%s\n", checksumField, ledger.Hash(line.Bytes()), line.Bytes()[1:]), nil
 }
 
-// withoutChecksum is the inverse of withChecksum. It returns an error if the checksum is wrong.
-func withoutChecksum(data []byte) ([]byte, error) {
-	sum, fields, _ := bytes.Cut(bytes.TrimSpace(data), []byte(`",`)) // Git may have changed the line ending
-	object := append([]byte("{"), fields...)
-	if string(sum) != checksumField+ledger.Hash(object) {
-		return nil, i18n.Errorf("its checksum doesn't match", "校验和不符")
+// withoutChecksum is the inverse of withChecksum, and overwrites its argument. It returns an error if the checksum is
+// wrong.
+func withoutChecksum(data []byte) (object []byte, checksum string, err error) {
+	data = bytes.TrimSpace(data) // Git may have changed the line ending
+	field, _, found := bytes.Cut(data, []byte(`",`))
+	if found {
+		object = data[len(field)+1:]
+		object[0] = '{' // in place of the comma
+		checksum = ledger.Hash(object)
 	}
-	return object, nil
+	if !found || string(field) != checksumField+checksum {
+		return nil, "", i18n.Errorf("its checksum doesn't match", "校验和不符")
+	}
+	return object, checksum, nil
+}
+
+// fileBuffers has the buffers for reading stored gradings. Each run reads all of them, which is 500 MB for 300 students.
+var fileBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
+// readInto is like os.ReadFile, but reuses the memory of a buffer.
+func readInto(buffer *bytes.Buffer, name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	buffer.Reset()
+	_, err = buffer.ReadFrom(f)
+	return buffer.Bytes(), err
 }

@@ -6,7 +6,6 @@ package batch
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
@@ -62,6 +61,10 @@ func (l *labRun) findInputs() (all []*ledger.Input, err error) {
 
 // readTable reads a single table. It returns nil if the table has no rows, as after the last extension was deleted.
 func (l *labRun) readTable(name string) (*Class, error) {
+	if class := l.tables[name]; class != nil {
+		return class, nil
+	}
+
 	var class Class
 	switch err := class.addTable(name, l.course); {
 	case errors.Is(err, errEmptyTable):
@@ -70,6 +73,7 @@ func (l *labRun) readTable(name string) (*Class, error) {
 		return nil, i18n.Errorf("%v. If it isn't a table of students, begin its name with _",
 			"%v。如果它不是学生的表格，请在名称前加上 _", err)
 	}
+	l.tables[name] = &class
 	return &class, nil
 }
 
@@ -92,18 +96,6 @@ func (l *labRun) argumentsOf(d *semester.Download) ([]string, error) {
 
 	code, err := d.Code(named, l.semester.roster.has)
 	return append(code, tables...), err
-}
-
-// pathsOf returns the files and folders of an attempt. Those inside an archive don't exist on disk.
-func pathsOf(a *ledger.Attempt) []string {
-	if len(a.Files) == 0 {
-		return []string{a.Path}
-	}
-	var all []string
-	for _, f := range a.Files {
-		all = append(all, filepath.Join(a.Path, filepath.FromSlash(f.Path)))
-	}
-	return all
 }
 
 // isSetAside reports whether the instructor has withdrawn an attempt, by beginning its name with "_".
@@ -150,7 +142,7 @@ func (l *labRun) readInputs(ctx context.Context, inputs []*ledger.Input) error {
 		log = append(log, &ledger.Entry{Input: in})
 	}
 	l.collectNotes()
-	return nil
+	return l.store.cache.uploads.save()
 }
 
 // readAttempt reads and stores the code of an attempt. If the course lacks that code, the student is not graded.

@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -30,8 +29,10 @@ type labRun struct {
 	files    *semester.Lab
 	course   *Course // the lab's course file, with the shared settings
 	history  *history
-	lastName string // the name of the lab's folder when its history was written
+	reported *history // the grades that the list of changes starts from; see readReportedGrades
+	lastName string   // the name of the lab's folder when its history was written
 	outcome  *semester.LabOutcome
+	tables   map[string]*Class // the results of readTable, by path
 
 	// revealedEarlier is history.RevealedSeed as it was before this run.
 	revealedEarlier uint64
@@ -51,7 +52,7 @@ type labRun struct {
 }
 
 func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
-	l = &labRun{semester: s, files: files, outcome: &semester.LabOutcome{Name: files.Name}}
+	l = &labRun{semester: s, files: files, outcome: &semester.LabOutcome{Name: files.Name}, tables: make(map[string]*Class)}
 	name := l.path(semester.CourseFile)
 	l.course, err = ReadCourse(name)
 	if err != nil {
@@ -67,6 +68,7 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 	if err != nil {
 		return nil, err
 	}
+	l.reported = l.readReportedGrades()
 	l.revealedEarlier = l.history.RevealedSeed
 	l.lastName = cmp.Or(l.history.Lab, files.Name)
 	if l.isCopy() {
@@ -149,6 +151,7 @@ func (l *labRun) read(ctx context.Context) error {
 	}
 
 	l.history.followRenames(b.updated.Roster)
+	l.reported.followRenames(b.updated.Roster)
 	if books := b.updated.Books; books != nil {
 		b.o.Class.Books = append(b.o.Class.Books, books[0].Book) // the upload is based on the newest export
 	}
@@ -179,7 +182,7 @@ func (l *labRun) openResults() (err error) {
 	}
 	// The store counts as locked, because the run holds the lock of the course's results. Its only message would be to
 	// pass late-days.csv on, so it gets no callback.
-	l.store = &Store{dir: dir, records: new(sync.Map)}
+	l.store = &Store{dir: dir, cache: newCache(dir), ofCourse: true}
 	if err := l.store.createFolders(); err != nil {
 		return err
 	}
@@ -280,7 +283,6 @@ func (l *labRun) isRegraded() bool { return l.batch.o.Regrade != KeepResults }
 // chooseSettings reads the stored gradings, validates the course file, and chooses the Spec for new gradings.
 func (l *labRun) chooseSettings() (err error) {
 	b := l.batch
-	defer l.store.records.Clear() // the results of a large class need gigabytes, so only one lab's are in memory
 	l.kept = make(map[string]string)
 	if err := l.readGradings(); err != nil {
 		return err
@@ -352,7 +354,7 @@ func (l *labRun) announceRegrade(stored *Spec) {
 	// A later submission may have been graded with other versions, and a merge can even mix settings.
 	changes := stored.changes(&l.spec)
 	for _, key := range l.storedKeys() {
-		for _, change := range l.store.Record(key).Spec.changes(&l.spec) {
+		for _, change := range l.store.outline(key).Spec.changes(&l.spec) {
 			if !slices.Contains(changes, change) {
 				changes = append(changes, change)
 			}
@@ -395,7 +397,6 @@ func (l *labRun) useStoredTests() (err error) {
 // adds more until no other submission can count.
 func (l *labRun) gradeSubmissions(ctx context.Context) (err error) {
 	b := l.batch
-	defer l.store.records.Clear()
 	l.keys = make(map[string]string)
 	for needed := l.lastSubmissions(); len(needed) > 0; {
 		if err := l.grade(ctx, needed); err != nil {
@@ -457,7 +458,7 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 		case l.kept[g.submission] != "":
 			g.key = l.kept[g.submission]
 			b.reused++
-		case b.canReuse(l.store.Record(g.key)) && !isLost && !l.lacksInterview(g.key):
+		case b.canReuse(l.store.outline(g.key)) && !isLost && !l.lacksInterview(g.key):
 			b.reused++
 		default:
 			todo = append(todo, g)
@@ -491,21 +492,18 @@ func (l *labRun) report(done func(lab string, book *GradeBook, s *Summary)) erro
 		return nil
 	}
 	b := l.batch
-	defer l.store.records.Clear()
 	if err := l.store.putLab(b.lab.Hash, b.packedLab); err != nil {
 		return err
 	}
-	l.store.preload(slices.Collect(maps.Values(l.keys)))
 	f, err := l.store.derive(l.ledger(), l.course)
 	if err != nil {
 		return err
 	}
 
 	book := f.gradeBook(b.lab)
-	past := l.history.pastBook()
-	book.Changes = book.changesSince(past)
+	book.Changes = book.changesSince(l.reported.pastBook())
 	if !l.semester.isPreview() {
-		if err := l.writeReports(book, past); err != nil {
+		if err := l.writeReports(book); err != nil {
 			return err
 		}
 	}
@@ -523,8 +521,8 @@ func (l *labRun) report(done func(lab string, book *GradeBook, s *Summary)) erro
 }
 
 // writeReports is like Report, but takes the earlier grades and the confirmations from the lab's history.
-func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
-	f, request := book.folder, l.semester.request
+func (l *labRun) writeReports(book *GradeBook) error {
+	f, request, past := book.folder, l.semester.request, l.history.pastBook()
 	// The manifest goes first. Without a ledger next to it, a reader would advise restoring a backup.
 	err := cmp.Or(safewrite.Remove(filepath.Join(l.store.dir, "batch.json")), os.RemoveAll(l.store.ledgerDir()))
 	if err := cmp.Or(err, f.saveWithCourse(l.course)); err != nil {
@@ -534,7 +532,7 @@ func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
 	book.options = reportOptions{
 		heading:      strings.TrimPrefix(l.semester.shared.Title+" · "+l.files.Name, " · "),
 		confirmScope: l.files.Name,
-		ownsFolder:   true, skipsUnchanged: true, passesFreeDaysOn: true,
+		ownsFolder:   true, passesFreeDaysOn: true,
 	}
 	f.neededElsewhere = l.secretsNeededElsewhere(f.assignment, request.Now)
 	f.confirmedVanished = l.vanished
@@ -555,7 +553,7 @@ func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
 	l.describeUploads(book)
 
 	if len(book.Changes) > 0 {
-		book.setPrevious(past)
+		book.setPrevious(l.reported.pastBook())
 	}
 	return l.store.writeFiles(book, l.batch.o.Lab, request.Now, request.Formats)
 }

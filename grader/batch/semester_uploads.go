@@ -3,7 +3,6 @@ package batch
 // This file keeps the upload files of a course from overwriting newer grades in the LMS.
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -63,10 +62,10 @@ func (l *labRun) describeUploads(b *GradeBook) {
 // lacks, as after "git revert". The LMS may have that grade, and no row would correct it.
 func (l *labRun) checkForgottenUploads(u *uploader) {
 	const noteID = "forgotten-upload"
-	results := cmp.Or(l.store.readPastBook("grades.json"), &pastBook{})
+	lastUploads := l.store.readPastUploads()
 	for _, system := range uploadSystems {
 		written := make(map[string]lms.Change) // by student ID
-		for _, file := range results.uploads {
+		for _, file := range lastUploads {
 			for _, s := range file.Students {
 				if file.System == system && s.HasRow() && !u.histories[s.ID].contains(system, s.New) {
 					written[s.ID] = s.Change

@@ -12,12 +12,9 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
+	"slices"
 	"strings"
-	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/confine"
@@ -41,11 +38,14 @@ import (
 //	batch.json             the students and their submissions, derived from the ledger
 //	highest.json           each student's best grade, confirmed notes, and the grades written for upload
 //
-// Report derives all other files from these.
+// Report derives all other files from these. stamps.json and .memos only let it skip work.
 type Store struct {
-	dir     string
-	records *sync.Map       // caches the results in records/ by key; nil in a Store that isn't locked
-	notify  func(i18n.Text) // receives messages for the instructor; set by Lock
+	dir    string
+	cache  *cache          // nil in a Store that isn't locked
+	notify func(i18n.Text) // receives messages for the instructor; set by Lock
+	// ofCourse makes Put write a record on one line, as the course will store it. The record then keeps its hash when the
+	// next run copies it back.
+	ofCourse bool
 }
 
 // isKey reports whether a string is a SHA-256 in hex, as all record keys and hashes are.
@@ -129,6 +129,15 @@ func indentedJSON(v any) []byte {
 	return append(b, '\n')
 }
 
+// compactJSON returns v as JSON on one line. It panics if v can't be encoded.
+func compactJSON(v any) []byte {
+	b, err := json.Marshal(v)
+	if err != nil {
+		panic(err)
+	}
+	return b
+}
+
 // writeInPieces writes a large value in the format of indentedJSON, without holding all of its JSON in memory. The
 // parameter `frame` is a copy of the value in which each large array element is replaced by nil. These placeholders
 // must all be at the given nesting depth. The items are encoded one at a time, and replace the placeholders in order.
@@ -174,12 +183,6 @@ func (s *Store) path(kind, key, ext string) string { return filepath.Join(s.dir,
 
 // Record returns the grading result stored under a key, or nil if it is missing or damaged.
 func (s *Store) Record(key string) *Record {
-	if s.records != nil {
-		if r, ok := s.records.Load(key); ok {
-			return r.(*Record)
-		}
-	}
-
 	if !isKey(key) {
 		return nil
 	}
@@ -191,26 +194,7 @@ func (s *Store) Record(key string) *Record {
 	if err != nil || r.Key != key {
 		return nil
 	}
-
-	// Don't cache the record of a failed grading (verdict Ungraded), because a retry will replace it.
-	if s.records != nil && r.Verdict.Final() {
-		r.compact()
-		s.records.Store(key, r)
-	}
 	return r
-}
-
-// preload reads the results with the given keys into the cache, on all cores. s must be locked.
-func (s *Store) preload(keys []string) {
-	var g errgroup.Group
-	g.SetLimit(runtime.GOMAXPROCS(0))
-	for _, key := range keys {
-		g.Go(func() error {
-			s.Record(key)
-			return nil
-		})
-	}
-	g.Wait()
 }
 
 // Put stores the output of one grading under a key. It writes records/KEY.json last, so if that file exists, the trace
@@ -243,8 +227,16 @@ func (s *Store) Put(key string, r *Reply) error {
 		}
 	}
 
+	record := r.Record
+	if s.ofCourse {
+		var line bytes.Buffer
+		if err := json.Compact(&line, record); err != nil {
+			return err
+		}
+		record = line.Bytes()
+	}
 	defer s.forget(key)
-	return safewrite.Write(s.path("records", key, ".json"), r.Record)
+	return safewrite.Write(s.path("records", key, ".json"), record)
 }
 
 // detailFolders are the folders whose files describe the same grading as the record with their key.
@@ -259,19 +251,6 @@ func (s *Store) removeDetails(key string) error {
 	}
 	return nil
 }
-
-// forget removes a result from the cache, after its file was replaced.
-func (s *Store) forget(key string) {
-	if s.records != nil {
-		s.records.Delete(key)
-	}
-}
-
-// preview makes s.Record return r instead of the stored result with the same key, until endPreview. It changes only
-// the cache, so s must be locked.
-func (s *Store) preview(r *Record) { s.records.Store(r.Key, r) }
-
-func (s *Store) endPreview() { s.records.Clear() }
 
 // A storedTrace is the content of traces/KEY.json: the failing run that the student should look at first, and the run
 // and questions for an oral exam.
@@ -306,6 +285,25 @@ func (s *Store) hasSubmission(hash string) bool {
 	return err == nil
 }
 
+// hasGoFile reports whether a stored submission contains a Go file that isn't a test.
+func (s *Store) hasGoFile(hash string) (bool, error) {
+	if s.cache != nil {
+		if has, known := s.cache.goFiles.Load(hash); known {
+			return has.(bool), nil
+		}
+	}
+	z, err := zip.OpenReader(s.path("submissions", hash, ".zip"))
+	if err != nil {
+		return false, err
+	}
+	defer z.Close()
+	return slices.ContainsFunc(z.File, func(file *zip.File) bool { return isGoFile(file.Name) }), nil
+}
+
+func isGoFile(name string) bool {
+	return filepath.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go")
+}
+
 // Submission returns a stored submission.
 func (s *Store) Submission(hash string) (*intake.Files, error) {
 	if !isKey(hash) {
@@ -334,6 +332,20 @@ func (s *Store) putLab(hash string, packed []byte) error {
 // Lab returns the stored version of a lab, by its hash. If the folder has no copy of the lab, Lab finds only built-in
 // labs, and returns fs.ErrNotExist for a custom lab.
 func (s *Store) Lab(hash string) (*grader.Lab, error) {
+	if s.cache == nil {
+		return s.readLab(hash)
+	}
+	if lab, known := s.cache.labs.Load(hash); known {
+		return lab.(*grader.Lab), nil
+	}
+	lab, err := s.readLab(hash)
+	if err == nil {
+		s.cache.labs.Store(hash, lab)
+	}
+	return lab, err
+}
+
+func (s *Store) readLab(hash string) (*grader.Lab, error) {
 	if !isKey(hash) {
 		return nil, fmt.Errorf("%q is not a lab hash", hash)
 	}

@@ -6,7 +6,6 @@ package batch
 import (
 	"context"
 	"path/filepath"
-	"sync"
 
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -24,7 +23,7 @@ func (e *InputError) Message() i18n.Text { return e.Msg }
 // is also released when the process exits. The callback `notify` receives the messages of Lock and Merge, and may be
 // nil.
 func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store, unlock func(), err error) {
-	if s.records != nil { // the caller already has the lock
+	if s.cache != nil { // the caller already has the lock
 		return s, func() {}, nil
 	}
 	if err := rejectResultsOfCourse(s.dir); err != nil {
@@ -43,7 +42,7 @@ func (s *Store) lock(ctx context.Context, notify func(i18n.Text)) (locked *Store
 	if err != nil {
 		return nil, nil, errCannotLock(s.dir, err)
 	}
-	return &Store{dir: s.dir, records: new(sync.Map), notify: notify}, unlock, nil
+	return &Store{dir: s.dir, cache: newCache(s.dir), notify: notify}, unlock, nil
 }
 
 func (s *Store) ledgerDir() string { return filepath.Join(s.dir, "facts") }

@@ -6,9 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
-	"unique"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/confine"
@@ -47,6 +45,10 @@ type Record struct {
 	MachineDependent bool `json:"machineDependent,omitempty"`
 	// Functions describes the functions in the student's code. Those of the lab's main package come first.
 	Functions []similar.Function `json:"functions,omitempty"`
+
+	// fileHash is the hash of the file that an outline comes from. Unlike the key, it changes if a regrade gives another
+	// result on this machine.
+	fileHash string
 }
 
 // Spec contains all inputs of a grading other than the submission.
@@ -159,32 +161,6 @@ func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 
 // JSON returns the record as it is stored.
 func (r *Record) JSON() []byte { return indentedJSON(r) }
-
-// compact saves memory when thousands of records are loaded. It drops the spare capacity that decoding leaves in
-// slices, and interns texts such as test titles, which are the same in all records.
-func (r *Record) compact() {
-	r.Functions = slices.Clone(r.Functions)
-	if r.Result == nil {
-		return
-	}
-
-	for i := range r.Result.Parts {
-		p := &r.Result.Parts[i]
-		p.Tests = slices.Clone(p.Tests)
-		for k := range p.Tests {
-			t := &p.Tests[k]
-			t.Title = unique.Make(t.Title).Value()
-			t.Runs = slices.Clone(t.Runs)
-			for _, run := range t.Runs {
-				for n := range run.Budgets {
-					m := &run.Budgets[n]
-					m.Name = unique.Make(m.Name).Value()
-					m.Unit = unique.Make(m.Unit).Value()
-				}
-			}
-		}
-	}
-}
 
 // testsInParts returns the tests of all parts of a result. It leaves out those in Result.Further.
 func testsInParts(res *grader.Result) (all []grader.TestResult) {

@@ -1,10 +1,10 @@
 package batch
 
-// This file lets a course skip the reports that are up to date. Most edits, such as an extension, change the feedback of
+// This file lets a command skip the reports that are up to date. Most edits, such as an extension, change the feedback of
 // only a few students, and don't affect the check for copied code.
 //
-// As in a build tool, each expensive step of Report has a stamp. That is one hash of the step's inputs, and of the files
-// that it wrote. A step is skipped only if today's inputs and files give the same stamp again. So a stamp never has to be
+// As in a build tool, each expensive step of Report has a stamp, with a hash of the step's inputs and one of the files
+// that it wrote. A step is skipped only if today's inputs and files give the same hashes again. So a stamp never has to be
 // invalidated: after an interruption, or after someone has edited or deleted a file, it just doesn't match.
 //
 // report_steps.go lists the inputs of each step.
@@ -14,7 +14,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"hash"
+	"hash/crc32"
 	"io"
 	"io/fs"
 	"os"
@@ -24,10 +26,10 @@ import (
 	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
-// stampsFile is in the results of a course's lab. It has the stamps of the last complete Report, by the steps' names.
+// stampsFile is in a results folder. It has the stamps of the last complete Report, by the steps' names.
 const stampsFile = "stamps.json"
 
-// A step is a part of Report that a course can skip.
+// A step is a part of Report that can be skipped.
 type step struct {
 	name    string
 	inputs  func(*hasher) // adds everything that the step reads, apart from the version of grade
@@ -39,16 +41,18 @@ type step struct {
 type stepResult struct {
 	Listed []string    `json:"listed,omitempty"` // its entries in GradeBook.Files; set by runStep
 	Notes  []i18n.Text `json:"notes,omitempty"`  // GradeBook.copyNotes
+	// Parcels has a hash of the inputs of each parcel in a feedback archive, in the archive's order.
+	Parcels []string `json:"parcels,omitempty"`
 
 	// These are the fields of Grade with the same names.
-	ReplayPage    string `json:"replayPage,omitempty"`
 	ReplayTest    string `json:"replayTest,omitempty"`
 	InterviewPage string `json:"interviewPage,omitempty"`
 }
 
 // A stamp records a finished step.
 type stamp struct {
-	Hash string `json:"hash"` // covers the inputs, the outputs and the stepResult
+	Inputs  string `json:"inputs"`
+	Outputs string `json:"outputs"` // covers the files and the stepResult
 	stepResult
 }
 
@@ -60,9 +64,6 @@ type stamps struct {
 }
 
 func (s *Store) writeStamps(all *stamps) error {
-	if all == nil {
-		return nil
-	}
 	return safewrite.Write(filepath.Join(s.dir, stampsFile), indentedJSON(all.current))
 }
 
@@ -87,25 +88,32 @@ func (h *hasher) add(values ...any) {
 func (h *hasher) addFiles(names ...string) {
 	for _, name := range names {
 		filepath.WalkDir(filepath.Join(h.dir, filepath.FromSlash(name)), func(path string, e fs.DirEntry, err error) error {
+			contents := crc32.New(castagnoli)
 			var size int64
 			if err == nil && !e.IsDir() {
-				size, err = h.addContents(path)
+				size, err = h.copyFile(contents, path)
 			}
 			relative, _ := filepath.Rel(h.dir, path) // path is below h.dir
-			h.add(filepath.ToSlash(relative), size, err == nil)
+			fmt.Fprintf(h.state, "%q %d %x %t\n", filepath.ToSlash(relative), size, contents.Sum32(), err == nil)
 			return nil
 		})
 	}
 }
 
-func (h *hasher) addContents(path string) (size int64, err error) {
+func (h *hasher) copyFile(to io.Writer, path string) (size int64, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
-	return io.CopyBuffer(h.state, struct{ io.Reader }{f}, h.buffer) // File.WriteTo would allocate a buffer for each file
+	return io.CopyBuffer(to, struct{ io.Reader }{f}, h.buffer) // File.WriteTo would allocate a buffer for each file
 }
+
+// The files that grade has written are checked with a CRC, which processors compute ten times as fast as SHA-256. It
+// only has to reveal accidents, because whoever can edit these files can also edit their stamps.
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+func checksumOf(data []byte) uint32 { return crc32.Checksum(data, castagnoli) }
 
 // sum returns the hash of everything that was added since the previous call.
 func (h *hasher) sum() string {

@@ -6,9 +6,11 @@ package batch
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -165,10 +167,10 @@ func TestStampsNoticeEachInput(t *testing.T) {
 // A stamp covers the exported fields of a grade by itself, but someone has to decide about each other field.
 func TestStampsKnowAllFieldsOfAGrade(t *testing.T) {
 	for typ, known := range map[reflect.Type]string{
-		reflect.TypeFor[Grade](): "deductedDays teamSteps extraTests rejectedAttempt partsNotDue record " + // in addGrade
-			"lab course " + // follow from the settings and the record
-			"replayPage replayTest interviewPage " + // in stepResult
-			"previousFinal " + // in classStep
+		reflect.TypeFor[Grade](): "deductedDays teamSteps rejectedAttempt partsNotDue record " + // in addGrade
+			"lab course extraTests " + // follow from the settings and the record
+			"replayTest interviewPage " + // in stepResult
+			"previousFinal excused " + // in classStep
 			"inDoubt reportWaits " + // reach archiveStep through its list of parcels, or no step at all
 			"freeDaysUsed penalized teamFinal deadlines student attempt countedParts", // not read by a student's step
 		reflect.TypeFor[TestGrade](): "record " + // in addGrade
@@ -179,5 +181,47 @@ func TestStampsKnowAllFieldsOfAGrade(t *testing.T) {
 				t.Errorf("%s.%s is new. If a report reads it, add it to addGrade. Then list it here", typ.Name(), field.Name)
 			}
 		}
+	}
+}
+
+// A run can be killed after it has replaced the histories, and before it has shown the changed grades.
+func TestKilledRunLosesNoChanges(t *testing.T) {
+	t.Parallel()
+	c, dir, out := newStampedCourse(t)
+	gradeUntilKilled := func() {
+		c.write(t, dir)
+		ended := make(chan struct{})
+		go func() {
+			defer close(ended)
+			gradeCourse(dir, out, c.adjust, func(_ *Options, r *semester.Request) {
+				r.Show = func(*semester.Outcome) { runtime.Goexit() }
+			})
+		}()
+		<-ended
+	}
+	changesOfNextRun := func() (all []string) {
+		outcome, err := gradeCourse(dir, t.TempDir(), c.adjust)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, lab := range outcome.Labs {
+			for _, change := range lab.Changes {
+				all = append(all, fmt.Sprint(lab.Name, " ", change.Student, ": ", *change.Before, " → ", *change.After))
+			}
+		}
+		return all
+	}
+
+	c.labs[0].settings = "students.s1 = {points = 60, reason = 'oral exam'}\n"
+	gradeUntilKilled()
+	c.labs[0].settings = "students.s1 = {points = 70, reason = 'oral exam'}\n"
+	c.labs[1].settings = "students.s0 = {points = 30, reason = 'oral exam'}\n"
+	gradeUntilKilled()
+
+	if diff := cmp.Diff([]string{"lab1 s1: 50 → 70", "lab2 s0: 25 → 30"}, changesOfNextRun()); diff != "" {
+		t.Errorf("changes after two killed runs (-want +got):\n%s", diff)
+	}
+	if again := changesOfNextRun(); again != nil {
+		t.Errorf("a further run lists %v, expected no changes", again)
 	}
 }

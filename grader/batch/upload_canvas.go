@@ -52,7 +52,7 @@ func (u *uploader) checkGroupGrades(rows []StudentChange) {
 	for _, s := range rows {
 		if s.Outcome != lms.Kept {
 			after[s.ID] = s.New
-		} else if s.Old != "EX" && s.Old != "N/A" { // a group's grade doesn't reach these members
+		} else if !s.IsExcused() && s.Old != "N/A" { // a group's grade doesn't reach these members
 			after[s.ID] = normalizeGrade(s.Old)
 		}
 	}
@@ -117,4 +117,15 @@ func (c *Course) namesColumn(column, lab string) bool {
 	}
 	defaults := []string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}
 	return slices.Contains(defaults, name)
+}
+
+// noteExcused marks the grades of the students whom the export of the grade book excuses.
+func (u *uploader) noteExcused() {
+	for _, d := range u.drafts[lms.Canvas] {
+		for i, s := range d.book.students {
+			if g := u.grades[s]; g != nil && d.file.Changes[i].IsExcused() {
+				g.excused = true
+			}
+		}
+	}
 }

@@ -35,6 +35,8 @@ type ReplayPage struct {
 	Hints int
 	// Questions are interview questions about the run, for an examiner. They are shown with their answers.
 	Questions []recording.Question
+	// Preface is trusted HTML that stands above the player. Title names the page instead of the test. Both may be empty.
+	Preface, Title string
 }
 
 // decodedBudget limits how many bytes of messages, saved state and commands are decoded for one trace. The newest data

@@ -29,14 +29,18 @@ func (s *Sheet) selectAdvice() [][]string {
 	return lines
 }
 
-// writeAdvice writes the Markdown sections with the remarks that cost no points, if there are any.
-func (s *Sheet) writeAdvice(p *limitedPage) {
-	var items []string
+// adviceItems returns the remarks that cost no points, each with the name of its test.
+func (s *Sheet) adviceItems() (items []string) {
 	for i, lines := range s.selectAdvice() {
 		for _, line := range lines {
 			items = append(items, s.Tests[i].ID()+": "+line)
 		}
 	}
-	p.putList(advice.Heading().In(s.Lang), items)
+	return items
+}
+
+// writeAdvice writes the Markdown sections with the remarks that cost no points, if there are any.
+func (s *Sheet) writeAdvice(p *limitedPage) {
+	p.putList(advice.Heading().In(s.Lang), s.adviceItems())
 	p.putList(extraHeading.In(s.Lang), s.Further)
 }

@@ -95,6 +95,8 @@ func TestMarkdownExplainsHiddenTests(t *testing.T) {
 		s.Secret = true
 		for i := range c.hidden {
 			s.Tests[i].Hidden = true
+			s.Parts[0].Passed--
+			s.Parts[0].Tests--
 		}
 		out, _ := markdownAndGradescope(t, s)
 		g.Add(fmt.Sprint("hidden tests: ", c.hidden), out)

@@ -9,6 +9,7 @@ import (
 	"html/template"
 	"io"
 	"math"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -69,10 +70,10 @@ func (c *Class) testsByPart() []partBars {
 // Row is one student's entry in the class report.
 type Row struct {
 	Student, Name       string  // the student's ID and full name
-	Page, Interview     string  // relative links to the HTML replay and to the interview questions
+	Page, Interview     string  // the relative paths of the feedback and of the interview questions
 	Points, Max, Before float64 // Before is the student's points when the class was last graded
 	Verdict, Reason     string  // Reason explains the points in one line
-	Ungraded            bool    // the grader failed, so there are no points
+	HasNoPoints         bool    // the grader failed, or the student is excused
 }
 
 // Mistake lists the students whose code breaks the same rule or, if the rule is unknown, violates the same property.
@@ -81,7 +82,7 @@ type Mistake struct {
 	Message  string   // the title, such as "Log entries are removed without a conflict"
 	Explain  []string // up to two hints that the instructor can pass on to the class
 	Students []Row
-	Player   string // a link to an HTML replay that shows the mistake, or ""
+	Player   string // the path of a page with a replay that shows the mistake, or ""
 
 	id      string
 	example string // the mistake in the first student's run
@@ -107,20 +108,13 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 	var points []float64
 	testIndex := make(map[string]int) // maps a test's ID to its index in c.Tests
 	for _, s := range sheets {
-		r := Row{
-			Student:   s.Student,
-			Name:      s.Name,
-			Page:      s.Page,
-			Interview: s.Interview,
-			Points:    round(s.Final),
-			Max:       s.Max,
-			Verdict:   s.Verdict,
-			Reason:    s.explainPoints(),
-			Ungraded:  s.State == Ungraded,
-		}
+		r := s.row()
 		c.Students = append(c.Students, r)
+		if s.Excused {
+			continue
+		}
 
-		if s.Before != nil && !r.Ungraded {
+		if s.Before != nil && !r.HasNoPoints {
 			r.Before = *s.Before
 			switch {
 			case r.Points > r.Before:
@@ -177,6 +171,25 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 	return c
 }
 
+func (s *Sheet) row() Row {
+	r := Row{
+		Student:     s.Student,
+		Name:        s.Name,
+		Page:        s.Page,
+		Interview:   s.Interview,
+		Points:      round(s.Final),
+		Max:         s.Max,
+		Verdict:     s.Verdict,
+		Reason:      s.explainPoints(),
+		HasNoPoints: s.State == Ungraded,
+	}
+	if s.Excused {
+		r.Verdict, r.HasNoPoints = s.tr("excused", "免修"), true
+		r.Reason = s.tr("The grade book has EX, so the student counts in no figure.", "成绩册里是 EX，所以不计入任何统计。")
+	}
+	return r
+}
+
 // explainPoints returns one line with the submission's first problem, followed by its penalties and adjustments.
 func (s *Sheet) explainPoints() string {
 	var all []string
@@ -197,6 +210,9 @@ func (s *Sheet) explainPoints() string {
 func (s *Sheet) firstProblem() string {
 	if s.State != Graded {
 		firstLine, _, _ := strings.Cut(s.briefError(), "\n")
+		if len(s.Where) > 0 && s.Where[0].File != "" {
+			firstLine = s.Where[0].position() + ": " + firstLine
+		}
 		return truncate(safeLine(firstLine), 200)
 	}
 	for i := range s.Tests {
@@ -225,7 +241,10 @@ func (m Mistake) shortExample() string { return truncate(safeLine(m.example), 20
 var classPage string
 
 var classTemplate = template.Must(template.New("class").Funcs(template.FuncMap{"number": formatPoints,
-	"line": safeLine, "example": Mistake.shortExample}).Parse(classPage))
+	"line": safeLine, "link": linkTo, "example": Mistake.shortExample}).Parse(classPage))
+
+// linkTo returns the relative URL of a file. A student's ID is part of the path, and may contain # or %.
+func linkTo(path string) string { return (&url.URL{Path: path}).String() }
 
 // WriteClass writes the class report as one HTML file that works offline.
 func WriteClass(w io.Writer, c *Class) error {

@@ -228,3 +228,41 @@ func TestClassReportHasAMainLandmarkAndNamesEachColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestClassReportCountsNoExcusedStudent(t *testing.T) {
+	c := ClassOf("Raft", []*Sheet{
+		{Student: "ann", Points: 10, Final: 10, Max: 10},
+		{Student: "bob", State: Rejected, Max: 10, Excused: true, Before: new(4.0)},
+	})
+	type figures struct {
+		Median              float64
+		Scored, Help, Worse int
+		Verdict             string
+		HasNoPoints         bool
+	}
+	bob := c.Students[1]
+	got := figures{c.Median, c.Scores[0].Of, len(c.Help), len(c.Worse), bob.Verdict, bob.HasNoPoints}
+	if diff := cmp.Diff(figures{Median: 10, Scored: 1, Verdict: "excused", HasNoPoints: true}, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestClassReportLinksToAnyName(t *testing.T) {
+	var page strings.Builder
+	sheet := &Sheet{Student: "a", Page: "students/C# 100%41?/feedback.html", Interview: "interviews/C#.html"}
+	if err := WriteClass(&page, ClassOf("Raft", []*Sheet{sheet})); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{`href="students/C%23%20100%2541%3F/feedback.html"`, `href="interviews/C%23.html"`} {
+		if !strings.Contains(page.String(), want) {
+			t.Errorf("want %s in:\n%s", want, &page)
+		}
+	}
+}
+
+func TestClassReportGivesThePlaceOfABuildError(t *testing.T) {
+	sheet := &Sheet{State: Rejected, Where: []Place{{"raft/raft.go", 7, 2, "undefined: tru\nCheck the spelling."}}}
+	if got, want := sheet.row().Reason, "raft/raft.go:7: undefined: tru"; got != want {
+		t.Errorf("the reason is %q, expected %q", got, want)
+	}
+}

@@ -61,6 +61,7 @@ func sheetOf(s string, state State) *Sheet {
 		x.Verdict = "graded"
 		x.Why = ""
 		x.Where = nil
+		x.Parts = []Part{{"election", 1, 2, 1, 2}, {"hard", 0, 1, 0, 1}}
 	} else {
 		for i := range x.Tests {
 			x.Tests[i] = Test{Part: x.Tests[i].Part, Name: x.Tests[i].Name, Title: s, Status: grader.Skipped, Max: 1}
@@ -114,6 +115,7 @@ func (c *checker) checkAllFormats(s *Sheet) error {
 		func() error { return checkAnnotations(&student, s) },
 		func() error { return checkMarkdown(s) },
 		func() error { return checkMarkdown(&student) },
+		func() error { return checkFeedbackPage(&student) },
 		func() error { return checkSummary(s) },
 		func() error { return checkSummary(&student, &student) },
 		func() error { return checkClass(&student, &student) },

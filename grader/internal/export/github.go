@@ -28,7 +28,7 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 	for _, s := range sheets {
 		if len(sheets) == 1 && s.Student == "" {
 			list = append(list, s.annotations(dir)...)
-		} else if s.State != Graded {
+		} else if s.State != Graded && !s.Excused {
 			a := annotation{level: "warning", title: s.Student + ": " + s.Verdict, message: s.briefError()}
 			if s.State == Ungraded {
 				a.level = "error"
@@ -153,7 +153,7 @@ func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 	}
 
 	p := &limitedPage{maxBytes: room, truncationNote: "\n" + tooLong.In(c.Lang) + "\n"}
-	count := i18n.Sprintf("%d submissions", "%d 份提交", len(sheets)).In(c.Lang)
+	count := i18n.Sprintf("Students: %d", "学生：%d 名", len(sheets)).In(c.Lang)
 	p.put("# " + escapeMarkdown(c.Title) + "\n\n" + count + "\n\n")
 	t := classTextsIn(c.Lang)
 	if len(c.Unresolved) > 0 {
@@ -167,12 +167,12 @@ func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 
 	verdict, result := i18n.New("Verdict", "结果").In(c.Lang), i18n.New("Result", "说明").In(c.Lang)
 	p.put(tableRow(t.Student, verdict, t.Points, result) + tableRow(":--", ":--", "--:", ":--"))
-	for _, s := range sheets {
-		points := formatPoints(s.Final) + " / " + formatPoints(s.Max)
-		if s.State == Ungraded {
+	for _, r := range c.Students {
+		points := formatPoints(r.Points) + " / " + formatPoints(r.Max)
+		if r.HasNoPoints {
 			points = ""
 		}
-		p.put(tableRow(escapeMarkdown(s.Student), escapeMarkdown(s.Verdict), points, escapeMarkdown(s.explainPoints())))
+		p.put(tableRow(escapeMarkdown(r.Student), escapeMarkdown(r.Verdict), points, escapeMarkdown(r.Reason)))
 	}
 	return p.write(w)
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 )
 
@@ -20,11 +19,7 @@ func WriteMarkdown(w io.Writer, s *Sheet) error { return s.writeMarkdown(w, maxM
 // writeMarkdown is like WriteMarkdown, but writes at most `room` bytes.
 func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	p := &limitedPage{maxBytes: room, truncationNote: "\n" + tooLong.In(s.Lang) + "\n"}
-	head := s.tr("Feedback", "评分反馈")
-	if s.Student != "" {
-		head = s.tr("Feedback for %s", "%s 的评分反馈", s.Student)
-	}
-	p.put("# " + escapeMarkdown(head) + "\n\n")
+	p.put("# " + escapeMarkdown(s.feedbackHeading()) + "\n\n")
 
 	if s.State != Ungraded {
 		p.put("**" + s.formatScore() + "**")
@@ -81,59 +76,52 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	return p.write(w)
 }
 
-// formatFailure returns the explanation of t's failure (t.Story) as Markdown. It drops the explanation's title line,
-// because the caller writes a heading.
-func (t *Test) formatFailure() string {
+func (s *Sheet) feedbackHeading() string {
+	if s.Student == "" {
+		return s.tr("Feedback", "评分反馈")
+	}
+	return s.tr("Feedback for %s", "%s 的评分反馈", s.Student)
+}
+
+// formatFailure returns the explanation of t's failure as Markdown.
+func (t *Test) formatFailure() string { return codeBlock(t.storyWithoutTitle()) }
+
+// storyWithoutTitle returns t.Story for a caller that writes its own heading.
+func (t *Test) storyWithoutTitle() string {
 	story := strings.TrimLeft(t.Story, "\n")
 	if head, rest, _ := strings.Cut(story, "\n"); strings.Contains(head, " "+t.ID()+" ") {
-		story = strings.TrimLeft(rest, "\n")
+		return strings.TrimLeft(rest, "\n")
 	}
-	return codeBlock(story)
+	return story
 }
 
 // writeParts writes a table with the points for each part of the lab. Below it come the number of hidden tests and
 // s.Tally.
 func (s *Sheet) writeParts(p *limitedPage) {
-	type sum struct {
-		name        string
-		good, all   int // the numbers of passed visible tests, and of all visible tests
-		points, max float64
-	}
-	var parts []*sum
-	for i := range s.Tests {
-		t := &s.Tests[i]
-		if len(parts) == 0 || parts[len(parts)-1].name != t.Part {
-			parts = append(parts, &sum{name: t.Part})
-		}
-		x := parts[len(parts)-1]
-		if t.Hidden && s.Secret {
-			continue
-		}
-		x.all++
-		if t.Status == grader.Passed {
-			x.good++
-		}
-		x.points = round(x.points + t.Points)
-		x.max = round(x.max + t.Max)
-	}
-
-	p.put(tableRow(s.tr("Part", "部分"), testsHeading.In(s.Lang), pointsHeading.In(s.Lang)) +
+	p.put(tableRow(partHeading.In(s.Lang), testsHeading.In(s.Lang), pointsHeading.In(s.Lang)) +
 		tableRow(":--", "--:", "--:"))
-	for _, x := range parts {
-		if x.all > 0 {
-			p.put(tableRow(escapeMarkdown(x.name), fmt.Sprintf("%d/%d", x.good, x.all),
-				formatPoints(x.points)+"/"+formatPoints(x.max)))
-		}
+	for _, x := range s.Parts {
+		p.put(tableRow(escapeMarkdown(x.Name), fmt.Sprintf("%d/%d", x.Passed, x.Tests),
+			formatPoints(x.Points)+"/"+formatPoints(x.Max)))
 	}
 
-	if n := s.countHidden(); n > 0 {
-		p.put("\n" + s.tr(
-			"%s The table covers only the visible tests. The score at the top also includes the hidden tests.",
-			"%s上表只统计可见的测试，开头的总分还包含隐藏的测试。", s.describeHidden(n)) + "\n")
+	if note := s.noteOnHidden(); note != "" {
+		p.put("\n" + note + "\n")
 	}
 	for line := range strings.Lines(s.Tally) {
 		p.put("\n" + escapeMarkdown(strings.TrimSpace(line)) + "\n")
 	}
+}
+
+// noteOnHidden explains the table of parts if tests are hidden, and returns "" otherwise.
+func (s *Sheet) noteOnHidden() string {
+	n := s.countHidden()
+	if n == 0 {
+		return ""
+	}
+	return s.tr(
+		"%s The table covers only the visible tests. The score at the top also includes the hidden tests.",
+		"%s上表只统计可见的测试，开头的总分还包含隐藏的测试。", s.describeHidden(n))
 }
 
 // formatTestList names all the tests, as Markdown.

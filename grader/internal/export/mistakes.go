@@ -13,12 +13,12 @@ import (
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
-// A topic describes a failure in terms that are the same for all programs with the same mistake. It is the zero value
+// A Topic describes a failure in terms that are the same for all programs with the same mistake. It is the zero value
 // if only the violated property is known.
-type topic struct {
-	id, title string
-	hint      string // explains the broken rule; may be empty
-	example   string // the mistake in this run; may be empty
+type Topic struct {
+	ID, Title string
+	Hint      string // explains the broken rule; may be empty
+	Example   string // the mistake in this run; may be empty
 }
 
 // panicKinds recognizes panics by the messages of Go's runtime.
@@ -34,16 +34,16 @@ var panicKinds = []struct {
 	{"of unlocked", i18n.New("A mutex is unlocked although it isn't locked", "对没有加锁的互斥锁解锁")},
 }
 
-func topicOf(f *grader.Failure, lang string) topic {
+func topicOf(f *grader.Failure, lang string) Topic {
 	if id, title, hint := diagnosis.Summarize(f.Cause); id != "" {
-		return topic{id: id, title: title.In(lang), hint: hint.In(lang), example: f.Cause.What.In(lang)}
+		return Topic{ID: id, Title: title.In(lang), Hint: hint.In(lang), Example: f.Cause.What.In(lang)}
 	}
 	for _, kind := range panicKinds {
 		if f.Property == string(check.NoPanic) && strings.Contains(f.Found.En, kind.message) {
-			return topic{id: kind.message, title: kind.title.In(lang)}
+			return Topic{ID: kind.message, Title: kind.title.In(lang)}
 		}
 	}
-	return topic{}
+	return Topic{}
 }
 
 // addMistakes adds the student in `row` to each mistake in their sheet, once.
@@ -56,13 +56,13 @@ func (c *Class) addMistakes(s *Sheet, row Row) {
 
 		// The grader doesn't find the cause in every run. If it explained another violation of the same property, a
 		// second row for this student would add nothing.
-		explains := func(other Test) bool { return other.topic.id != "" && other.Property == t.Property }
-		if t.topic.id == "" && slices.ContainsFunc(s.Tests, explains) {
+		explains := func(other Test) bool { return other.Topic.ID != "" && other.Property == t.Property }
+		if t.Topic.ID == "" && slices.ContainsFunc(s.Tests, explains) {
 			continue
 		}
 
 		m := c.mistakeFor(t)
-		if !slices.Contains(m.Students, row) {
+		if n := len(m.Students); n == 0 || m.Students[n-1] != row {
 			m.Students = append(m.Students, row)
 		}
 		if m.Player == "" && s.Player == t.ID() {
@@ -73,21 +73,21 @@ func (c *Class) addMistakes(s *Sheet, row Row) {
 
 // mistakeFor returns the entry of c.Mistakes for a failed test. If there is none, it adds one with t as its example.
 func (c *Class) mistakeFor(t *Test) *Mistake {
-	id := cmp.Or(t.topic.id, t.Property)
+	id := cmp.Or(t.Topic.ID, t.Property)
 	if i := slices.IndexFunc(c.Mistakes, func(m Mistake) bool { return m.id == id }); i >= 0 {
 		return &c.Mistakes[i]
 	}
 
-	property := cmp.Or(t.localProperty, t.Property)
+	property := cmp.Or(t.LocalProperty, t.Property)
 	m := Mistake{
 		id:       id,
 		Property: property,
-		Message:  cmp.Or(t.topic.title, i18n.Sprintf("Failed check: %s", "未通过的检查：%s", property).In(c.Lang)),
+		Message:  cmp.Or(t.Topic.Title, i18n.Sprintf("Failed check: %s", "未通过的检查：%s", property).In(c.Lang)),
 		Explain:  t.Hints[:min(2, len(t.Hints))],
-		example:  i18n.Sprintf("Example: %s", "例如：%s", cmp.Or(t.topic.example, t.Message)).In(c.Lang),
+		example:  i18n.Sprintf("Example: %s", "例如：%s", cmp.Or(t.Topic.Example, t.Message)).In(c.Lang),
 	}
-	if t.topic.hint != "" {
-		m.Explain = []string{t.topic.hint}
+	if t.Topic.Hint != "" {
+		m.Explain = []string{t.Topic.Hint}
 	}
 	c.Mistakes = append(c.Mistakes, m)
 	return &c.Mistakes[len(c.Mistakes)-1]

@@ -66,6 +66,8 @@ const (
 )
 
 // A Sheet holds the results of one submission as plain values. All export formats are generated from it.
+//
+// Its JSON form has only what the files about a whole class need, so that a batch can keep it for its next run.
 type Sheet struct {
 	Student string // the student's ID, or "" if a single folder was graded instead of a class
 	Name    string // the student's full name, if known
@@ -84,6 +86,7 @@ type Sheet struct {
 	Final    float64 // the points after late penalties and other adjustments
 	LateDays int     // the number of late days that cost points
 	Tests    []Test
+	Parts    []Part // the parts that have tests which the student may see
 	// Tally is a summary from [report.Tally]. It counts the passed tests separately for MIT's tests and for raftlab's
 	// extra tests.
 	Tally string
@@ -96,11 +99,36 @@ type Sheet struct {
 	Secret bool
 	Facts  []Fact // the versions, hashes and seeds needed to repeat the grading
 
-	// These fields are for the instructor's HTML report about the whole class, and the links are relative to it. Page
-	// links to a replay of one of the student's runs, and Player is the ID of the replayed test. Interview links to
-	// questions that an examiner can ask the student.
+	// These fields are for the instructor's HTML report about the whole class, and the paths are relative to it. Page is
+	// the student's feedback, and Player is the ID of the test that it replays, if any. Interview has questions that an
+	// examiner can ask the student.
 	Page, Player, Interview string
 	Before                  *float64 // the student's points when the class was last graded, or nil
+	Excused                 bool     // the student needn't do the lab, so the points don't count
+}
+
+// A Part has the totals of one part of the lab, over the tests that the student may see.
+type Part struct {
+	Name          string
+	Passed, Tests int
+	Points, Max   float64
+}
+
+// PartsOf returns the totals of res. It takes the points from res instead of adding those of the tests, so that every
+// format shows the same numbers as the text report.
+func PartsOf(res *grader.Result) (all []Part) {
+	for _, p := range res.Parts {
+		part := Part{Name: p.Name, Tests: len(p.Tests), Points: p.Points, Max: p.Max}
+		for _, t := range p.Tests {
+			if t.Status == grader.Passed {
+				part.Passed++
+			}
+		}
+		if part.Tests > 0 {
+			all = append(all, part)
+		}
+	}
+	return all
 }
 
 // LateDeduction returns a text such as "80 before the deduction for 2 late days".
@@ -119,29 +147,28 @@ type Test struct {
 	Status     grader.Status
 	Points     float64
 	Max        float64
-	Hidden     bool          // students can't see the test while work can still earn points
+	Hidden     bool          `json:",omitzero"` // students can't see the test while work can still earn points
 	Virtual    time.Duration // the total virtual time of the test's runs
-	Advice     []string      // remarks that cost no points
-	Races      []grader.Race
+	Advice     []string      `json:"-"` // remarks that cost no points
+	Races      []grader.Race `json:"-"`
 
 	// The remaining fields are set only if the test failed.
-	Kind     check.Kind // check.Engine means that the grader failed, not the submission
-	Property string     // the violated property, such as "Election Safety, §5.2"
-	Message  string     // the failure in one sentence
-	Cause    string     // a grouping key that is equal for failures with the same reason
-	Hints    []string
-	Again    string // the command that repeats the failing run
-	Story    string // the explanation of the failure, as written by report.Report.Brief
-	File     string // File and Line are the most relevant position in the student's code, if known
-	Line     int
+	Kind     check.Kind `json:",omitzero"` // check.Engine means that the grader failed, not the submission
+	Property string     `json:",omitzero"` // the violated property, such as "Election Safety, §5.2"
+	Message  string     `json:",omitzero"` // the failure in one sentence
+	Cause    string     `json:",omitzero"` // a grouping key that is equal for failures with the same reason
+	Hints    []string   `json:",omitzero"`
+	Again    string     `json:"-"`         // the command that repeats the failing run
+	Story    string     `json:",omitzero"` // the explanation of the failure, as written by report.Report.Brief
+	File     string     `json:",omitzero"` // File and Line are the most relevant position in the student's code, if known
+	Line     int        `json:",omitzero"`
 	// WrongStep describes the server's mistake that caused the failure. It is empty if the grader can't describe one.
-	WrongStep string
+	WrongStep string `json:"-"`
+	// LocalProperty is Property in the sheet's language. Property stays English, because programs read it.
+	LocalProperty string `json:",omitzero"`
+	Topic         Topic  `json:",omitzero"` // groups the failures of a class
 
 	result *grader.TestResult // nil unless TestOf made the Test
-
-	// localProperty is Property in the sheet's language. Property stays English, because programs read it.
-	localProperty string
-	topic         topic // groups the failures of a class
 
 	// TestOf sets the next three fields. They let a report mention a mistake once for all its tests.
 	findings       advice.Findings
@@ -157,6 +184,14 @@ type Place struct {
 	File         string
 	Line, Column int
 	Message      string
+}
+
+// position returns "file:line", or only the file if the line is unknown.
+func (p Place) position() string {
+	if p.Line == 0 {
+		return p.File
+	}
+	return fmt.Sprintf("%s:%d", p.File, p.Line)
 }
 
 // A Fact is a named value that is needed to repeat a grading, such as the seed or the Go release.
@@ -257,6 +292,7 @@ func Of(res *grader.Result, o report.Options) *Sheet {
 		Points:  round(res.Points),
 		Max:     round(res.Max),
 		Final:   round(res.Points),
+		Parts:   PartsOf(res),
 		Facts:   FactsOf(res, o.HideSeeds),
 	}
 	s.Tally = report.Tally(res, o.Lang)
@@ -330,10 +366,10 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	x.Kind = f.Kind
 	property := wording.Property(f)
 	x.Property = property.In("en")
-	x.localProperty = property.In(o.Lang)
+	x.LocalProperty = property.In(o.Lang)
 	x.Message = f.Message.In(o.Lang)
 	x.Cause = report.Reason(f)
-	x.topic = topicOf(f, o.Lang)
+	x.Topic = topicOf(f, o.Lang)
 	x.result = t
 	for _, h := range f.Hints {
 		x.Hints = append(x.Hints, h.In(o.Lang))

@@ -34,7 +34,7 @@ func sanitize(s string) string {
 	s = strings.ReplaceAll(strings.ToValidUTF8(s, "\ufffd"), "\r\n", "\n")
 	return strings.Map(func(r rune) rune {
 		switch {
-		case r == '\n' || r == '\t':
+		case r == '\n', r == '\t', ' ' <= r && r <= '~':
 			return r
 		case unicode.IsControl(r),
 			unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co, unicode.Noncharacter_Code_Point):
@@ -74,6 +74,7 @@ var (
 	notBuilt      = i18n.New("does not build", "无法编译")
 	notGraded     = i18n.New("not graded", "未评分")
 	extraHeading  = i18n.New("Advice from extra tests (costs no points)", "来自额外测试的建议（不扣分）")
+	partHeading   = i18n.New("Part", "部分")
 	pointsHeading = i18n.New("Points", "分数")
 	testsHeading  = i18n.New("Tests", "测试")
 	tooLong       = i18n.New("The rest is left out, because GitHub accepts only 1 MiB. The results folder has everything.",

@@ -14,9 +14,9 @@ func (t *Test) failToBuild(e *submission.Error, o report.Options) {
 	first := e.Problems[0]
 	t.Status = grader.Failed
 	t.Property = notBuilt.En
-	t.localProperty = notBuilt.In(o.Lang)
+	t.LocalProperty = notBuilt.In(o.Lang)
 	t.Cause = t.Property
-	t.Message = t.localProperty + ": " + first.Reason.In(o.Lang)
+	t.Message = t.LocalProperty + ": " + first.Reason.In(o.Lang)
 	t.File, t.Line = first.File, first.Line
 
 	var b strings.Builder

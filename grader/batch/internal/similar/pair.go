@@ -108,7 +108,7 @@ func compare(p, q *program) (SimilarPair, bool) {
 	}
 	// The team's code would explain equal behavior.
 	if teamCode == nil {
-		pair.Runs, pair.RunsOf = compareRuns(p.Result, q.Result)
+		pair.Runs, pair.RunsOf = compareRuns(p.Behaviors, q.Behaviors)
 	}
 
 	share := minProgramShare
@@ -196,11 +196,10 @@ func functionsOf(codes [2]*Code, matches []match) (functions [][2]Function) {
 	return functions
 }
 
-// compareRuns counts the runs with the same behavior, and the runs that both results have.
-func compareRuns(a, b *grader.Result) (same, both int) {
-	others := behaviors(b)
-	for run, behavior := range behaviors(a) {
-		if other, ok := others[run]; ok {
+// compareRuns counts the runs with the same behavior, and the runs that both programs have.
+func compareRuns(a, b Behaviors) (same, both int) {
+	for run, behavior := range a {
+		if other, ok := b[run]; ok {
 			both++
 			if other == behavior {
 				same++
@@ -210,12 +209,15 @@ func compareRuns(a, b *grader.Result) (same, both int) {
 	return same, both
 }
 
-// behaviors returns the behavior hash of each run, by test and seed.
-func behaviors(result *grader.Result) map[string]string {
+// Behaviors has the behavior hash of each run, by test and seed.
+type Behaviors map[string]string
+
+// BehaviorsOf returns the behaviors in a result, which is nil if the code didn't run.
+func BehaviorsOf(result *grader.Result) Behaviors {
 	if result == nil {
 		return nil
 	}
-	runs := make(map[string]string)
+	runs := make(Behaviors)
 	for _, part := range result.Parts {
 		for _, t := range part.Tests {
 			for _, r := range t.Runs {

@@ -19,8 +19,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-
-	"github.com/raftlab/raftlab/grader"
 )
 
 // Similar is a group of students who are connected by matching code.
@@ -35,7 +33,7 @@ type Work struct {
 	Authors    []string // the IDs of the team's members, sorted; the first stands for the team
 	Submission string   // the hash of the submitted files
 	Code       *Code
-	Result     *grader.Result // nil if the code didn't run
+	Behaviors  Behaviors // nil if the code didn't run
 	// Inherited has the code of the teams' attempts that the authors could build on, by a key for the attempt.
 	Inherited map[string]*Code
 }

@@ -107,7 +107,7 @@ func TestBehaviorOnlySupportsMatchingCode(t *testing.T) {
 	result := &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{test}}}}
 	for spec, want := range map[string]string{"...... ": "nothing", "abcd................ ": "[0 1]"} {
 		works := class(spec + spec)
-		works[0].Result, works[1].Result = result, result
+		works[0].Behaviors, works[1].Behaviors = BehaviorsOf(result), BehaviorsOf(result)
 		if got := outcome(works, Skeleton); got != want {
 			t.Errorf("%s: got %s, want %s", spec, got, want)
 		}

@@ -156,8 +156,8 @@ grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。�
 	c.addWorkersFlag(cmd, &f.workers)
 	fl.StringVar(&f.shard, "shard", "", c.Tr("grade only shard `I/N` of the submissions, such as 2/8",
 		"只评分片 `I/N` 的提交，例如 2/8"))
-	fl.BoolVar(&f.player, "player", true, c.Tr("write each student's first failing run to feedback.html",
-		"把每个学生第一次失败的运行写成网页 feedback.html"))
+	fl.BoolVar(&f.player, "player", true, c.Tr("end each student's feedback.html with a replay of the first failing run",
+		"在每名学生的 feedback.html 末尾附上第一次失败的运行的回放"))
 	fl.StringVar(&f.regrade, "regrade", "", c.Tr("grade everyone again and show which grades would change\ngrade everyone again and `accept` the new grades",
 		"重新为所有人评分，并列出会改变的成绩\n重新为所有人评分，并采用（`accept`）新成绩"))
 	fl.Lookup("regrade").NoOptDefVal = string(batch.PreviewRegrade)

@@ -149,14 +149,19 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 	}
 
 	labs := make(map[string]gradedLab)
-	outcome, err := batch.RunSemester(ctx, o, r, func(lab string, book *batch.GradeBook, s *batch.Summary) {
+	var exit error
+	r.Show = func(outcome *semester.Outcome) {
+		progress.clearLine()
+		exit = c.finishCourse(t, r, outcome, labs)
+	}
+	_, err = batch.RunSemester(ctx, o, r, func(lab string, book *batch.GradeBook, s *batch.Summary) {
 		labs[lab] = gradedLab{book, s}
 	})
-	progress.clearLine()
 	if err != nil {
+		progress.clearLine()
 		return c.gradingError(err)
 	}
-	return c.finishCourse(t, r, outcome, labs)
+	return exit
 }
 
 // finishCourse prints the outcome of a run. As for a single lab, open questions don't change the exit code.

@@ -6,11 +6,10 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
-	"html"
+	"fmt"
 	"io"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 	"testing/fstest"
 	"time"
@@ -19,88 +18,90 @@ import (
 // FeedbackSystems lists the systems that can import the feedback for a whole class from one zip archive.
 var FeedbackSystems = []System{Canvas, Moodle}
 
+// A Recipient tells Canvas or Moodle who receives some feedback. Moodle needs a name and a participant number. Canvas
+// needs the name of a file in the student's current submission, as it is in the download.
+type Recipient struct{ Name, Number, File string }
+
 // A FeedbackWriter writes a zip archive with each student's feedback, for upload to Canvas or Moodle.
 type FeedbackWriter struct {
 	system  System
 	zip     *zip.Writer
-	written map[string]bool // the files and folders that are already in the archive
+	written map[string]bool        // the results of entryFor that are already in the archive
+	earlier map[string][]*zip.File // the entries that Copy can use, by the result of entryFor
 }
 
-// NewFeedbackWriter returns a writer for one of the FeedbackSystems. Close it at the end.
-func NewFeedbackWriter(w io.Writer, system System) *FeedbackWriter {
-	return &FeedbackWriter{system, zip.NewWriter(w), make(map[string]bool)}
+// NewFeedbackWriter returns a writer for one of the FeedbackSystems. Close it at the end. `earlier` has the entries of an
+// archive that another FeedbackWriter has written, and may be nil.
+func NewFeedbackWriter(w io.Writer, system System, earlier []*zip.File) *FeedbackWriter {
+	f := &FeedbackWriter{system, zip.NewWriter(w), make(map[string]bool), make(map[string][]*zip.File)}
+	for _, file := range earlier {
+		entry, _, _ := strings.Cut(file.Name, "/")
+		f.earlier[entry] = append(f.earlier[entry], file)
+	}
+	return f
 }
 
 // Close writes the end of the archive.
 func (f *FeedbackWriter) Close() error { return f.zip.Close() }
 
-// Add adds a student's feedback as plain text and as an HTML page, which may be nil. Moodle identifies the student by
-// name and number. Canvas identifies the student by the names of the submitted files.
-func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page []byte) error {
-	// Moodle never deletes a feedback file, so overwrite the replay of a failure that the student has fixed since.
-	if page == nil && f.system == Moodle {
-		page = []byte(`<!doctype html><meta charset="utf-8"><pre>` + html.EscapeString(string(text)) + "</pre>\n")
+// entryFor returns the name of a recipient's file or folder at the top of the archive.
+func (f *FeedbackWriter) entryFor(to Recipient) string {
+	if f.system == Moodle { // such as "Ada Lovelace_812345_assignfeedback_file_"
+		return nameSeparators.ReplaceAllString(to.Name, " ") + "_" + to.Number + "_assignfeedback_file_"
 	}
-	files := fstest.MapFS{"feedback.txt": {Data: text, ModTime: zipEpoch}}
-	if page != nil {
-		files["feedback.html"] = &fstest.MapFile{Data: page, ModTime: zipEpoch}
+	return to.File
+}
+
+// Has reports whether the archive already has feedback for a recipient. The members of a group share theirs.
+func (f *FeedbackWriter) Has(to Recipient) bool { return f.written[f.entryFor(to)] }
+
+// Add adds a recipient's feedback as plain text and as an HTML page.
+func (f *FeedbackWriter) Add(to Recipient, text, page []byte) error {
+	entry := f.entryFor(to)
+	f.written[entry] = true
+	files := fstest.MapFS{
+		"feedback.txt":  {Data: text, ModTime: zipEpoch},
+		"feedback.html": {Data: page, ModTime: zipEpoch},
 	}
 
-	// Moodle expects a folder such as "Ada Lovelace_812345_assignfeedback_file_".
 	if f.system == Moodle {
-		dir := nameSeparators.ReplaceAllString(name, " ") + "_" + number + "_assignfeedback_file_"
-		if f.written[dir] { // the members of a group share one folder
-			return nil
-		}
-		f.written[dir] = true
-
 		all := make(fstest.MapFS)
 		for name, file := range files {
-			all[dir+"/"+name] = file
+			all[entry+"/"+name] = file
 		}
 		return f.zip.AddFS(all)
 	}
 
-	if len(submitted) == 0 {
-		return nil
-	}
-	// For Canvas, the feedback must have the same name as one of the student's files in the download. The student then
-	// sees it under the original file name, so the feedback for lab.zip must be a zip too.
-	best := slices.MinFunc(submitted, func(a, b File) int {
-		return cmp.Compare(feedbackRank(a.Name), feedbackRank(b.Name))
-	})
-	fileName := path.Base(best.Path)
-	if f.written[fileName] { // the members of a group share one file
-		return nil
-	}
-	f.written[fileName] = true
-
-	if data, err := pack(fileName, files); err != nil {
+	// In Canvas, the student sees the feedback under the name of the submitted file, so the feedback for lab.zip must be
+	// a zip too.
+	if data, err := pack(entry, files); err != nil {
 		return err
 	} else if data != nil {
 		text = data
 	}
-	return f.zip.AddFS(fstest.MapFS{fileName: {Data: text, ModTime: zipEpoch}})
+	return f.zip.AddFS(fstest.MapFS{entry: {Data: text, ModTime: zipEpoch}})
+}
+
+// Copy adds a recipient's feedback as the earlier archive has it. It writes the same bytes as Add did, without
+// compressing them again.
+func (f *FeedbackWriter) Copy(to Recipient) error {
+	entry := f.entryFor(to)
+	if f.earlier[entry] == nil {
+		return fmt.Errorf("the earlier archive lacks %s", entry)
+	}
+	f.written[entry] = true
+	for _, file := range f.earlier[entry] {
+		if err := f.zip.Copy(file); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // zipEpoch is the earliest time that a zip can store. All files get this time, so that archives are reproducible.
 var zipEpoch = time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC)
 
 var nameSeparators = regexp.MustCompile(`[_/\\]+`)
-
-// feedbackRank rates a submitted file's name for reuse as the name of the feedback file. Lower is better. Archives are
-// best, because they can hold both the text and the HTML page.
-func feedbackRank(name string) int {
-	switch {
-	case zipName.MatchString(name):
-		return 0
-	case tarName.MatchString(name):
-		return 1
-	case isCode(name):
-		return 2
-	}
-	return 3
-}
 
 var (
 	zipName = regexp.MustCompile(`(?i)\.zip$`)

@@ -5,6 +5,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"io"
 	"slices"
 	"testing"
@@ -37,13 +38,13 @@ func unzip(t *testing.T, b []byte) map[string]string {
 }
 
 // Moodle parses the name of each feedback folder. The number between the first two underscores identifies the student,
-// and the next two words give the kind of file. It never deletes a file, so a student without a replay gets a page too.
+// and the next two words give the kind of file.
 func TestFeedbackForMoodle(t *testing.T) {
 	var b bytes.Buffer
-	w := NewFeedbackWriter(&b, Moodle)
+	w := NewFeedbackWriter(&b, Moodle, nil)
 	for _, err := range []error{
-		w.Add("Ada Lovelace", "9812", nil, []byte("well <done>"), nil),
-		w.Add("Bob_7_Smith/..", "9813", nil, []byte("two leaders"), []byte("<html>")),
+		w.Add(Recipient{Name: "Ada Lovelace", Number: "9812"}, []byte("well <done>"), []byte("<p>")),
+		w.Add(Recipient{Name: "Bob_7_Smith/..", Number: "9813"}, []byte("two leaders"), []byte("<html>")),
 		w.Close(),
 	} {
 		if err != nil {
@@ -54,7 +55,7 @@ func TestFeedbackForMoodle(t *testing.T) {
 	got := unzip(t, b.Bytes())
 	for name, want := range map[string]string{
 		"Ada Lovelace_9812_assignfeedback_file_/feedback.txt":    "well <done>",
-		"Ada Lovelace_9812_assignfeedback_file_/feedback.html":   "<!doctype html><meta charset=\"utf-8\"><pre>well &lt;done&gt;</pre>\n",
+		"Ada Lovelace_9812_assignfeedback_file_/feedback.html":   "<p>",
 		"Bob 7 Smith .._9813_assignfeedback_file_/feedback.txt":  "two leaders",
 		"Bob 7 Smith .._9813_assignfeedback_file_/feedback.html": "<html>",
 	} {
@@ -71,24 +72,18 @@ func TestFeedbackForMoodle(t *testing.T) {
 // student couldn't open it.
 func TestFeedbackForCanvas(t *testing.T) {
 	var b bytes.Buffer
-	w := NewFeedbackWriter(&b, Canvas)
-	add := func(names ...string) {
-		t.Helper()
-		var submitted []File
-		for _, n := range names {
-			submitted = append(submitted, File{Path: "class/" + n, Name: canvasFile.FindStringSubmatch(n)[5]})
-		}
-		if err := w.Add("", "", submitted, []byte("text"), []byte("page")); err != nil {
+	w := NewFeedbackWriter(&b, Canvas, nil)
+	// Canvas names each file STUDENT[_LATE]_USERID_FILEID_ORIGINALNAME.
+	for _, name := range []string{
+		"lovelaceada_812_9034_lab.zip", "smithbob_LATE_813_9035_raft.go", "lichen_814_9036_lab.tar.gz", "group1_815_9037_lab.zip",
+	} {
+		if err := w.Add(Recipient{File: name}, []byte("text"), []byte("page")); err != nil {
 			t.Fatal(err)
 		}
 	}
-
-	// Canvas names each file STUDENT[_LATE]_USERID_FILEID_ORIGINALNAME.
-	add("lovelaceada_812_9033_report.pdf", "lovelaceada_812_9034_lab.zip")
-	add("smithbob_LATE_813_9035_raft.go")
-	add("lichen_814_9036_lab.tar.gz")
-	add("group1_815_9037_lab.zip")
-	add("group1_815_9037_lab.zip") // the same file again, for the group's second member
+	if !w.Has(Recipient{Name: "second member", File: "group1_815_9037_lab.zip"}) {
+		t.Error("a group's second member would get the same file again")
+	}
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -118,5 +113,31 @@ func TestFeedbackForCanvas(t *testing.T) {
 	}
 	if !slices.Equal(names, []string{"feedback.html", "feedback.txt"}) {
 		t.Error(names)
+	}
+}
+
+func TestCopiedFeedbackHasTheSameBytes(t *testing.T) {
+	ada := Recipient{Name: "Ada Lövelace", Number: "812", File: "lovelaceada_812_9034_lab.zip"}
+	bob := Recipient{Name: "Bob", Number: "813", File: "bob_813_9035_raft.go"}
+	page := bytes.Repeat([]byte("<p>"), 1000)
+
+	for _, system := range FeedbackSystems {
+		var added, copied bytes.Buffer
+		w := NewFeedbackWriter(&added, system, nil)
+		if err := errors.Join(w.Add(ada, []byte("a"), page), w.Add(bob, []byte("b"), page), w.Close()); err != nil {
+			t.Fatal(err)
+		}
+
+		earlier, err := zip.NewReader(bytes.NewReader(added.Bytes()), int64(added.Len()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		w = NewFeedbackWriter(&copied, system, earlier.File)
+		if err := errors.Join(w.Copy(ada), w.Add(bob, []byte("b"), page), w.Close()); err != nil {
+			t.Fatal(err)
+		}
+		if !bytes.Equal(added.Bytes(), copied.Bytes()) {
+			t.Errorf("%s: the archive with a copied entry differs from the original", system)
+		}
 	}
 }

@@ -61,6 +61,9 @@ func (c Change) IsChanged() bool { return c.Outcome == Changed }
 // IsKept reports whether the old grade stays, although the new one is different.
 func (c Change) IsKept() bool { return c.Outcome == Kept }
 
+// IsExcused reports whether Canvas excuses the student from the assignment.
+func (c Change) IsExcused() bool { return strings.EqualFold(c.Old, "EX") }
+
 // IsResent reports whether the upload replaces a grade with the one that the export already shows.
 func (c Change) IsResent() bool {
 	old, isNumber := table.Number(c.Old)

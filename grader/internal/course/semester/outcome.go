@@ -32,6 +32,10 @@ type Request struct {
 	Erase       string   // the student whose stored gradings and histories are to be deleted, or ""
 	// EraseElsewhere deletes the submissions with the given hashes from a queue. It is nil without a queue.
 	EraseElsewhere func(submissions []string) error
+
+	// Show presents the outcome to the instructor, and may be nil. If the run is killed before Show returns, the next
+	// run lists the changed grades again.
+	Show func(*Outcome)
 }
 
 // An Outcome is the result of grading a course.

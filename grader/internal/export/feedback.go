@@ -1,0 +1,94 @@
+package export
+
+// This file writes a student's feedback as a web page.
+
+import (
+	"cmp"
+	_ "embed"
+	"html/template"
+	"io"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+//go:embed feedback.html
+var feedbackHTML string
+
+var feedbackTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
+	"number": formatPoints, "line": safeLine, "lines": safeBlock,
+}).Parse(feedbackHTML))
+
+// A feedbackPage has the texts of the template, in the sheet's language.
+type feedbackPage struct {
+	*Sheet
+	Heading, Score string
+	Calculation    []string // the penalties and adjustments
+	Rejection      string   // the heading of Why, or "" if the tests ran
+	Columns        []string // the headings in the table of parts
+	Notes          []string // below that table
+	Failures       []pageFailure
+	Races          string
+	Lists          []pageList
+	Replay         string // the heading above the player, or "" if there is none
+}
+
+// A pageFailure explains the tests that fail for one reason.
+type pageFailure struct{ Title, Tests, Story string }
+
+type pageList struct {
+	Heading string
+	Items   []string
+}
+
+// WriteFeedbackPage writes s as one HTML file that works offline: the points, their calculation, and every failure that
+// the student may see. The page ends with the replay, unless that is nil.
+func WriteFeedbackPage(w io.Writer, s *Sheet, replay *report.ReplayPage) error {
+	page := s.feedbackPage()
+	if replay == nil {
+		return feedbackTemplate.Execute(w, page)
+	}
+
+	page.Replay = s.tr("Replay of a failing run", "回放一次失败的运行")
+	var preface strings.Builder
+	if err := feedbackTemplate.ExecuteTemplate(&preface, "preface", page); err != nil {
+		return err
+	}
+	withPreface := *replay
+	withPreface.Title, withPreface.Preface = safeLine(page.Heading), preface.String()
+	return report.WriteReplayPage(w, &withPreface)
+}
+
+func (s *Sheet) feedbackPage() *feedbackPage {
+	page := &feedbackPage{Sheet: s, Heading: s.feedbackHeading()}
+	if s.State != Ungraded {
+		page.Score = s.formatScore()
+		if s.LateDays > 0 {
+			page.Calculation = []string{LateDeduction(s.Points, s.LateDays).In(s.Lang)}
+		}
+		page.Calculation = append(page.Calculation, s.Steps...)
+	}
+	if s.State != Graded {
+		page.Rejection = s.Verdict
+		return page
+	}
+
+	page.Columns = []string{partHeading.In(s.Lang), testsHeading.In(s.Lang), pointsHeading.In(s.Lang)}
+	page.Notes = strings.FieldsFunc(s.noteOnHidden()+"\n"+s.Tally, func(r rune) bool { return r == '\n' })
+	for _, group := range s.failures() {
+		var tests []string
+		for _, t := range group.tests {
+			tests = append(tests, t.ID())
+		}
+		page.Failures = append(page.Failures, pageFailure{
+			Title: cmp.Or(group.summary, tests[0]),
+			Tests: strings.Join(tests, wording.Comma.In(s.Lang)),
+			Story: strings.TrimRight(group.tests[0].storyWithoutTitle(), "\n"),
+		})
+	}
+	page.Races = strings.Trim(s.formatRaces(), "\n")
+	page.Lists = []pageList{{advice.Heading().In(s.Lang), s.adviceItems()}, {extraHeading.In(s.Lang), s.Further}}
+	return page
+}

@@ -1,0 +1,49 @@
+package export
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/internal/dev/golden"
+)
+
+// checkFeedbackPage checks that a student's page escapes all texts.
+func checkFeedbackPage(s *Sheet) error {
+	var page strings.Builder
+	if err := WriteFeedbackPage(&page, s, nil); err != nil {
+		return err
+	}
+	if bad := injectedHTML.FindString(page.String()); bad != "" {
+		return fmt.Errorf("feedback page: %s", bad)
+	}
+	return nil
+}
+
+func TestFeedbackPage(t *testing.T) {
+	late := sheetWithMistakes("en")
+	late.Student, late.Title = "Ada <b>", "Lab 3"
+	late.Points, late.Max, late.Final, late.LateDays = 30, 40, 24, 2
+	late.Steps = []string{"free late days used: 1 of 1"}
+	late.Parts[0].Points, late.Parts[0].Max = 30, 40
+
+	g := golden.NewTranscript(t)
+	for _, c := range []struct {
+		name  string
+		sheet *Sheet
+	}{
+		{"late, with a failure", late},
+		{"a build error, in Chinese", &Sheet{
+			Student: "李明", Title: "Lab 3", Lang: "zh", State: Rejected, Verdict: "无法编译", Max: 40,
+			Why: "raft/raft.go:7: undefined: tru\n",
+		}},
+		{"not graded", &Sheet{Student: "Cy", Lang: "en", State: Ungraded, Verdict: "not graded", Max: 40, Why: "The disk is full."}},
+	} {
+		var page strings.Builder
+		if err := WriteFeedbackPage(&page, c.sheet, nil); err != nil {
+			t.Fatal(err)
+		}
+		head, rest, _ := strings.Cut(page.String(), "<style>")
+		g.Add(c.name, head+rest[strings.LastIndex(rest, "</style>")+len("</style>"):])
+	}
+}
