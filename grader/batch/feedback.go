@@ -87,9 +87,7 @@ func (g *Grade) explainResult(v view) []byte {
 	var b bytes.Buffer
 	o := v.options()
 	o.Verbose = false // one bug can fail 30 tests, so show each reason only once
-	shown, hidden := g.cappedResult(v.hideTests)
-	// The top of the feedback already explains the caps.
-	shown.PointNotes = slices.DeleteFunc(shown.PointNotes, func(note i18n.Text) bool { return slices.Contains(g.Steps, note) })
+	shown, hidden := g.resultBelowSteps(v.hideTests)
 	// After a penalty or an exception, the sum of the tests would contradict the grade at the top.
 	o.HideTotal = g.Verdict != verdict.Ungraded && (shown.Points != g.Final || shown.Max != g.Max)
 	useNamesOfYear(shown, g.lab, g.record.Spec.Year)
@@ -194,6 +192,13 @@ func (g *Grade) explainNoResult(v view) []byte {
 		fmt.Fprintf(&b, "%s\n", g.record.Advice.In(v.lang))
 	}
 	return b.Bytes()
+}
+
+// resultBelowSteps is like cappedResult, but omits the notes that the top of the feedback already has in g.Steps.
+func (g *Grade) resultBelowSteps(hideTests bool) (*grader.Result, int) {
+	shown, hidden := g.cappedResult(hideTests)
+	shown.PointNotes = slices.DeleteFunc(shown.PointNotes, func(note i18n.Text) bool { return slices.Contains(g.Steps, note) })
+	return shown, hidden
 }
 
 // cappedResult is like visibleResult, but also applies the caps for the safety violations in the visible tests.

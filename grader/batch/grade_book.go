@@ -65,7 +65,7 @@ type GradeBook struct {
 // reportOptions change how a grade book is reviewed and written. A single lab uses the zero value, and RunSemester sets
 // them for the labs of a course.
 type reportOptions struct {
-	heading string // the heading of the class report, if it differs from that of the feedback
+	heading string // the title for the web pages, if it differs from that of the other formats
 	// confirmScope is the lab's name in --confirm, such as "lab3" in "lab3/ada". It is "" for a single lab.
 	confirmScope string
 	// ownsFolder deletes every outdated report and upload, so that the folder has the same files as a new one.

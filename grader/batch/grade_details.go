@@ -10,9 +10,6 @@ func (b *GradeBook) withDetails(g *Grade) (_ *Grade, err error) {
 	detailed.Tests, detailed.extraTests = slices.Clone(g.Tests), slices.Clone(g.extraTests)
 
 	for _, outline := range g.records() {
-		if outline.Result == nil {
-			continue // the outline is the whole record
-		}
 		whole, err := b.folder.store.wholeRecord(outline)
 		if err != nil {
 			return nil, err

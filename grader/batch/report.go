@@ -153,7 +153,7 @@ func (s *Store) writeStudentFiles(b *GradeBook, g *Grade, v view, formats []expo
 
 	// The class report needs the same details, so keep its sheet instead of reading the record again.
 	if detailed != nil && err == nil {
-		s.cache.sheets.put(b.stampOf(g), compactJSON(detailed.sheet(b.title(), v.forInstructor())))
+		s.cache.sheets.put(b.stampOf(g), compactJSON(b.instructorSheet(detailed, v)))
 	}
 	return err
 }

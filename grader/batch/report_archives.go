@@ -205,7 +205,8 @@ func (b *GradeBook) addParcel(w *lms.FeedbackWriter, p feedbackParcel, v view) e
 		return err
 	}
 	var page bytes.Buffer
-	if err := export.WriteFeedbackPage(&page, team.dueSheet(b.title(), v), team.replay(s.readTrace(team.Key), v)); err != nil {
+	replay := team.replay(s.readTrace(team.Key), v)
+	if err := export.WriteFeedbackPage(&page, b.heading(), team.dueSheet(b.title(), v), replay); err != nil {
 		return err
 	}
 	return w.Add(p.to.Recipient, team.feedbackText(v), page.Bytes())

@@ -29,7 +29,7 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 		return err
 	}
 	// With a single student, there is nothing to compare. Return before reading the students' starting code, because
-	// Gradescope grades one student at a time and lacks that folder.
+	// an autograder grades one student at a time, and may lack that folder.
 	if len(b.Students) < 2 {
 		return cmp.Or(safewrite.Remove(jsonFile), safewrite.Remove(textFile))
 	}
@@ -43,7 +43,7 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 			return err
 		}
 	}
-	r := b.newWorkReader(lab, parseGiven(given))
+	r := newWorkReader(b.folder, lab, parseGiven(given))
 	works, err := r.readAll(b.Students)
 	if err != nil {
 		return err

@@ -32,11 +32,11 @@ type workReader struct {
 	teamAttempts map[*roster.Student][]*roster.Attempt
 }
 
-func (b *GradeBook) newWorkReader(lab *grader.Lab, given *similar.Given) *workReader {
-	f := b.folder
-	b.stamps.hasher.addCodeSettings(f, lab)
+func newWorkReader(f *folder, lab *grader.Lab, given *similar.Given) *workReader {
+	settings := newHasher(f.store.dir)
+	settings.addCodeSettings(f, lab)
 	r := &workReader{
-		folder: f, lab: lab, given: given, settings: b.stamps.hasher.sum(),
+		folder: f, lab: lab, given: given, settings: settings.sum(),
 		codes: make(map[string]*similar.Code), teamAttempts: make(map[*roster.Student][]*roster.Attempt),
 	}
 	for _, s := range f.Students {

@@ -21,7 +21,7 @@ func (s *Store) writeFeedback(g *Grade, sheet *export.Sheet, kept *storedTrace, 
 	if replay != nil {
 		g.replayTest = kept.Test
 	}
-	writePage := func(w io.Writer) error { return export.WriteFeedbackPage(w, sheet, replay) }
+	writePage := func(w io.Writer) error { return export.WriteFeedbackPage(w, b.heading(), sheet, replay) }
 
 	b.listFile("students/*/feedback.txt")
 	b.listFile("students/*/feedback.html")

@@ -20,8 +20,8 @@ import (
 func (g *Grade) sheet(title string, v view) *export.Sheet {
 	s := &export.Sheet{
 		Student: g.ID, Name: g.Name, Page: g.feedbackPath(), Player: g.replayTest, Interview: g.interviewPage,
-		Title: title,
-		Lang:  v.lang, Verdict: g.Verdict.Text().In(v.lang),
+		Excused: g.excused, Title: title,
+		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
 		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.hideTests,
 	}
 	for _, step := range g.otherSteps() {
@@ -32,9 +32,8 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	switch g.Verdict {
 	case verdict.Graded:
 		s.Facts = export.FactsOf(g.record.Result, o.HideSeeds)
-		capped, _ := g.cappedResult(v.hideTests)
-		s.Parts = export.PartsOf(capped)
-		shown, _ := g.visibleResult(v.hideTests)
+		shown, _ := g.resultBelowSteps(v.hideTests)
+		s.Parts = export.PartsOf(shown)
 		s.Tally = report.Tally(shown, v.lang)
 		s.Further = report.FurtherAdvice(shown, o)
 		if e := g.unlistedBuildError(shown); e != nil {
@@ -103,6 +102,9 @@ var (
 // title returns the heading of the reports.
 func (b *GradeBook) title() string { return cmp.Or(b.Course, b.Lab) }
 
+// heading returns the title for the web pages. In a course, it includes the name of the lab's folder.
+func (b *GradeBook) heading() string { return cmp.Or(b.options.heading, b.title()) }
+
 // dueSheet returns the sheet for a student's feedback, which omits the parts that aren't due yet.
 func (g *Grade) dueSheet(title string, v view) *export.Sheet {
 	sheet := g.onlyDueParts().sheet(title, v)
@@ -161,13 +163,18 @@ func (b *GradeBook) classSheet(g *Grade, v view) (*export.Sheet, error) {
 		if err != nil {
 			return nil, err
 		}
-		return detailed.sheet(b.title(), v.forInstructor()), nil
+		return b.instructorSheet(detailed, v), nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	sheet.Before, sheet.Excused = g.previousFinal, g.excused
+	sheet.Before = g.previousFinal
 	return sheet, nil
+}
+
+// instructorSheet returns a sheet with all tests and seeds. g must have its details.
+func (b *GradeBook) instructorSheet(g *Grade, v view) *export.Sheet {
+	return g.sheet(b.title(), v.forInstructor())
 }
 
 // classReportSheets returns copies of the sheets for the class report, which shows names instead of IDs and omits the
@@ -215,7 +222,7 @@ func (g *Grade) isOnTrack() bool {
 // exportClass writes the class report, and the sheets of all students in the given formats.
 func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
 	sheets, names := b.classReportSheets(all)
-	class := export.ClassOf(cmp.Or(b.options.heading, title), sheets)
+	class := export.ClassOf(b.heading(), sheets)
 	onTrack := make(map[string]bool)
 	for _, g := range b.Students {
 		onTrack[names[g.ID]] = g.isOnTrack()

@@ -21,6 +21,9 @@ import (
 func (b *GradeBook) comparisonStep(lab *grader.Lab) step {
 	f := b.folder
 	inputs := func(h *hasher) {
+		if len(b.Students) < 2 {
+			return // nothing is compared, and the starter code may be missing
+		}
 		h.addCodeSettings(f, lab)
 		h.add(f.course.Feedback.Lang, f.course.Given != "")
 
@@ -76,7 +79,7 @@ func (h *hasher) addSettings(f *folder, v view, formats []export.Format) {
 // studentStep describes writeStudentFiles.
 func (b *GradeBook) studentStep(g *Grade) step {
 	inputs := func(h *hasher) {
-		h.add(b.stamps.settings)
+		h.add(b.stamps.settings, b.options.heading)
 		h.addGrade(g)
 		h.addFiles("traces/" + g.Key + ".json")
 	}
@@ -91,7 +94,7 @@ func (g *Grade) stepName() string { return "students/" + g.ID }
 func (h *hasher) addGrade(g *Grade) {
 	withoutTests := *g
 	withoutTests.Tests = nil
-	h.add(withoutTests, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.record.fileHash)
+	h.add(withoutTests, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.excused, g.record.fileHash)
 	for i, t := range g.Tests {
 		if i == 0 || t.record != g.Tests[i-1].record {
 			h.add(i, t.record.Key, t.record.fileHash)
@@ -137,7 +140,7 @@ func (b *GradeBook) classStep() step {
 	inputs := func(h *hasher) {
 		h.add(b.stamps.settings, b.options.heading, b.Scope(), b.Notes, b.Unresolved, b.Waiting)
 		for _, g := range b.Students {
-			h.add(b.stampOf(g), g.previousFinal, g.excused)
+			h.add(b.stampOf(g), g.previousFinal)
 		}
 	}
 	return step{name: "class", inputs: inputs, outputs: append(slices.Sorted(maps.Values(classFiles)), "report.html")}

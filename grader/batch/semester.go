@@ -97,7 +97,8 @@ func RunSemester(
 	if err != nil {
 		return nil, err
 	}
-	return out, s.show(out)
+	s.show(out)
+	return out, nil
 }
 
 // semesterRun is the state of one RunSemester.
@@ -328,7 +329,7 @@ func (s *semesterRun) writeIntoCourse() (written []string, err error) {
 		files = append(files, keptFile{lock, fmt.Appendf(nil, text, Version(), gorelease.Name(s.goRelease))})
 	}
 
-	if err := s.saveReportedGrades(); err != nil {
+	if err := s.saveBaselines(); err != nil {
 		return nil, err
 	}
 	for _, l := range s.labs {

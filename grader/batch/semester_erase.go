@@ -71,7 +71,7 @@ func (s *semesterRun) erase() error {
 			return strings.EqualFold(id, name) || strings.EqualFold(h.Email, name)
 		}
 		maps.DeleteFunc(l.history.Students, isStudent)
-		maps.DeleteFunc(l.reported.Students, isStudent)
+		maps.DeleteFunc(l.baseline.Students, isStudent)
 		hadEntry = hadEntry || len(l.history.Students) < entries
 		hadGrading = l.forgetUnusedGradings() || hadGrading
 	}

@@ -153,11 +153,11 @@ func (l *labRun) recordGrades(b *GradeBook) {
 	}
 
 	for _, g := range b.Students {
-		was, is := l.reported.Students[g.ID].Grade, now[g.ID]
+		was, is := l.baseline.Students[g.ID].Grade, now[g.ID]
 		if was == nil || is == nil {
 			continue
 		}
-		reasons := l.reported.timeChanges(b.folder.course, was, is)
+		reasons := l.baseline.timeChanges(b.folder.course, was, is)
 		i, listed := slices.BinarySearchFunc(b.Changes, g.ID, func(c Change, id string) int { return cmp.Compare(c.Student, id) })
 		if listed {
 			reasons = append(reasons, b.Changes[i].Reason)
@@ -180,7 +180,7 @@ func (l *labRun) recordGrades(b *GradeBook) {
 		if s, _ := b.folder.Find(c.Student); c.Gone && (s == nil || s.Removed) {
 			c.Reason = i18n.New("no longer in the course", "已不在课程里")
 		}
-		was := l.reported.Students[c.Student].Grade
+		was := l.baseline.Students[c.Student].Grade
 		l.outcome.Changes = append(l.outcome.Changes, changeBetween(c.Student, was, now[c.Student], c.Reason))
 	}
 	l.outcome.Compared = h.exists()
@@ -211,8 +211,8 @@ func (l *labRun) withdrawGrades() {
 			lost = append(lost, id)
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(l.reported.Students)) {
-		if was := l.reported.Students[id].Grade; was != nil {
+	for _, id := range slices.Sorted(maps.Keys(l.baseline.Students)) {
+		if was := l.baseline.Students[id].Grade; was != nil {
 			why := i18n.New("the lab has no submissions", "这个实验没有任何提交")
 			l.outcome.Changes = append(l.outcome.Changes, changeBetween(id, was, nil, why))
 		}

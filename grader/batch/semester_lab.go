@@ -29,7 +29,7 @@ type labRun struct {
 	files    *semester.Lab
 	course   *Course // the lab's course file, with the shared settings
 	history  *history
-	reported *history // the grades that the list of changes starts from; see readReportedGrades
+	baseline *history // the grades that the list of changes starts from; see readBaseline
 	lastName string   // the name of the lab's folder when its history was written
 	outcome  *semester.LabOutcome
 	tables   map[string]*Class // the results of readTable, by path
@@ -68,7 +68,7 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 	if err != nil {
 		return nil, err
 	}
-	l.reported = l.readReportedGrades()
+	l.baseline = l.readBaseline()
 	l.revealedEarlier = l.history.RevealedSeed
 	l.lastName = cmp.Or(l.history.Lab, files.Name)
 	if l.isCopy() {
@@ -151,7 +151,7 @@ func (l *labRun) read(ctx context.Context) error {
 	}
 
 	l.history.followRenames(b.updated.Roster)
-	l.reported.followRenames(b.updated.Roster)
+	l.baseline.followRenames(b.updated.Roster)
 	if books := b.updated.Books; books != nil {
 		b.o.Class.Books = append(b.o.Class.Books, books[0].Book) // the upload is based on the newest export
 	}
@@ -501,7 +501,7 @@ func (l *labRun) report(done func(lab string, book *GradeBook, s *Summary)) erro
 	}
 
 	book := f.gradeBook(b.lab)
-	book.Changes = book.changesSince(l.reported.pastBook())
+	book.Changes = book.changesSince(l.baseline.pastBook())
 	if !l.semester.isPreview() {
 		if err := l.writeReports(book); err != nil {
 			return err
@@ -553,7 +553,7 @@ func (l *labRun) writeReports(book *GradeBook) error {
 	l.describeUploads(book)
 
 	if len(book.Changes) > 0 {
-		book.setPrevious(l.reported.pastBook())
+		book.setPrevious(l.baseline.pastBook())
 	}
 	return l.store.writeFiles(book, l.batch.o.Lab, request.Now, request.Formats)
 }

@@ -52,7 +52,7 @@ type memo struct {
 	mu      sync.Mutex
 	entries map[string][]byte // nil until the file is read
 	used    map[string]bool
-	isNewer bool // entries has a key that the file lacks
+	isDirty bool // entries has a key that the file lacks
 }
 
 type memoEntry struct {
@@ -98,7 +98,7 @@ func (m *memo) put(key string, value []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.load()
-	m.isNewer = m.isNewer || !hasKey(m.entries, key)
+	m.isDirty = m.isDirty || !hasKey(m.entries, key)
 	m.entries[key] = value
 	m.used[key] = true
 }
@@ -111,11 +111,11 @@ func (m *memo) load() {
 	m.entries, m.used = make(map[string][]byte), make(map[string]bool)
 
 	data, _ := os.ReadFile(m.file)
-	if len(data) < memoSealSize || !bytes.Equal(data[:memoSealSize], memoSeal(data[memoSealSize:])) {
+	if len(data) < memoHeaderSize || !bytes.Equal(data[:memoHeaderSize], memoHeader(data[memoHeaderSize:])) {
 		return
 	}
 	var list []memoEntry
-	if gob.NewDecoder(bytes.NewReader(data[memoSealSize:])).Decode(&list) == nil {
+	if gob.NewDecoder(bytes.NewReader(data[memoHeaderSize:])).Decode(&list) == nil {
 		for _, e := range list {
 			m.entries[e.Key] = e.Value
 		}
@@ -127,9 +127,9 @@ func (m *memo) load() {
 func (m *memo) save() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	entries, used, isNewer := m.entries, m.used, m.isNewer
-	m.entries, m.used, m.isNewer = nil, nil, false
-	if !isNewer && len(used) == len(entries) {
+	entries, used, isDirty := m.entries, m.used, m.isDirty
+	m.entries, m.used, m.isDirty = nil, nil, false
+	if !isDirty && len(used) == len(entries) {
 		return nil
 	}
 
@@ -141,14 +141,14 @@ func (m *memo) save() error {
 	if err := gob.NewEncoder(&content).Encode(list); err != nil {
 		return err
 	}
-	return safewrite.Write(m.file, append(memoSeal(content.Bytes()), content.Bytes()...))
+	return safewrite.Write(m.file, append(memoHeader(content.Bytes()), content.Bytes()...))
 }
 
-const memoSealSize = 8
+const memoHeaderSize = 8
 
-// memoSeal returns the first bytes of a memo's file. They reveal damage, and another version of grade, which may
+// memoHeader returns the first bytes of a memo's file. They reveal damage, and another version of grade, which may
 // compute other values.
-func memoSeal(content []byte) []byte {
+func memoHeader(content []byte) []byte {
 	seal := binary.BigEndian.AppendUint32(nil, checksumOf([]byte(Version())))
 	return binary.BigEndian.AppendUint32(seal, checksumOf(content))
 }

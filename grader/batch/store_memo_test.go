@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"testing"
@@ -49,5 +50,42 @@ func TestMemoComputesOnlyWhatItsFileLacks(t *testing.T) {
 		if err := m.save(); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+func TestEditedMemoChangesNoGrade(t *testing.T) {
+	t.Parallel()
+	c, dir, out := newStampedCourse(t)
+	want, _ := c.grades()
+
+	m := &memo{file: filepath.Join(out, "lab1", memoDir, "outlines")}
+	m.load()
+	for key, value := range m.entries {
+		m.put(key, bytes.ReplaceAll(value, []byte(`"status":"passed"`), []byte(`"status":"failed"`)))
+	}
+	m.isDirty = true
+	if err := m.save(); err != nil {
+		t.Fatal(err)
+	}
+
+	if _, err := gradeCourse(dir, out, c.adjust); err == nil {
+		t.Error("the run with the edited memo succeeded, expected an error")
+	}
+	outcome, err := gradeCourse(dir, out, c.adjust)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, pointsIn(outcome)); diff != "" || outcome.Labs[0].Changes != nil {
+		t.Errorf("the next run lists %v, and has other grades (-want +got):\n%s", outcome.Labs[0].Changes, diff)
+	}
+}
+
+// An autograder grades one student at a time, and may lack the folder with the starter code.
+func TestSingleStudentNeedsNoStarterCode(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{"ada.zip": string(submissionZip(t, "++++")), "grade.toml": "given = 'missing'\n"})
+	if _, err := runCommand(t.TempDir(), filepath.Join(dir, "ada.zip"), filepath.Join(dir, "grade.toml")); err != nil {
+		t.Error(err)
 	}
 }

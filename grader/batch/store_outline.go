@@ -5,12 +5,14 @@ package batch
 // for a file that has to be written.
 
 import (
+	"bytes"
 	"encoding/json"
-	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // outline is like Record, but the record may lack its Functions, and its Result may be only a [grader.Result.Outline].
@@ -75,12 +77,11 @@ func (c *cache) splitOutline(data []byte) (storedOutline, error) {
 		return storedOutline{}, err
 	}
 
-	r.Functions = nil
+	r = r.reduced()
 	stored := storedOutline{Record: r}
 	if r.Result == nil {
 		return stored, nil
 	}
-	r.Result = r.Result.Outline()
 	for _, part := range r.Result.Parts {
 		text := compactJSON(part)
 		key := ledger.Hash(text)
@@ -104,13 +105,37 @@ func (c *cache) part(key string) (part grader.PartResult, err error) {
 	return part, nil
 }
 
-// wholeRecord returns the record that an outline stands for.
+// wholeRecord returns the record that an outline stands for. It returns an error if the two disagree. Every grade that
+// changes gets new feedback and so comes here, which keeps an edited memo from changing a grade.
 func (s *Store) wholeRecord(outline *Record) (*Record, error) {
+	if outline.fileHash == "" {
+		return outline, nil // it has no file, because the student has submitted nothing
+	}
+
 	r := s.Record(outline.Key)
-	if r == nil {
-		return nil, fmt.Errorf("%s was removed or damaged during this command", s.path("records", outline.Key, ".json"))
+	if r == nil || !r.hasOutline(outline) {
+		os.RemoveAll(filepath.Join(s.dir, memoDir)) // if that fails, the next command stops here too
+		return nil, i18n.Errorf("%s differs from its summary in %s. Run the command again",
+			"%s 与 %s 里的摘要不一致。请再运行一次命令", s.path("records", outline.Key, ".json"), memoDir)
 	}
 	return r, nil
+}
+
+// hasOutline reports whether an outline from the memo is that of r.
+func (r *Record) hasOutline(outline *Record) bool {
+	var expected Record // decoded like the memo's, because decoding fills in some fields
+	err := json.Unmarshal(compactJSON(r.reduced()), &expected)
+	return err == nil && bytes.Equal(compactJSON(expected), compactJSON(outline))
+}
+
+// reduced returns the outline of r.
+func (r *Record) reduced() *Record {
+	outline := *r
+	outline.Functions = nil
+	if r.Result != nil {
+		outline.Result = r.Result.Outline()
+	}
+	return &outline
 }
 
 // forget removes a result from the cache, after its file was replaced or removed.

@@ -167,10 +167,10 @@ func TestStampsNoticeEachInput(t *testing.T) {
 // A stamp covers the exported fields of a grade by itself, but someone has to decide about each other field.
 func TestStampsKnowAllFieldsOfAGrade(t *testing.T) {
 	for typ, known := range map[reflect.Type]string{
-		reflect.TypeFor[Grade](): "deductedDays teamSteps rejectedAttempt partsNotDue record " + // in addGrade
+		reflect.TypeFor[Grade](): "deductedDays teamSteps rejectedAttempt partsNotDue excused record " + // in addGrade
 			"lab course extraTests " + // follow from the settings and the record
 			"replayTest interviewPage " + // in stepResult
-			"previousFinal excused " + // in classStep
+			"previousFinal " + // in classStep
 			"inDoubt reportWaits " + // reach archiveStep through its list of parcels, or no step at all
 			"freeDaysUsed penalized teamFinal deadlines student attempt countedParts", // not read by a student's step
 		reflect.TypeFor[TestGrade](): "record " + // in addGrade

@@ -185,7 +185,7 @@ func (s *Sheet) row() Row {
 	}
 	if s.Excused {
 		r.Verdict, r.HasNoPoints = s.tr("excused", "免修"), true
-		r.Reason = s.tr("The grade book has EX, so the student counts in no figure.", "成绩册里是 EX，所以不计入任何统计。")
+		r.Reason = s.tr("The grade book has EX, so the student is left out of the statistics.", "成绩册里是 EX，所以不计入任何统计。")
 	}
 	return r
 }

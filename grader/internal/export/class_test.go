@@ -2,6 +2,8 @@ package export
 
 import (
 	"bytes"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -264,5 +266,32 @@ func TestClassReportGivesThePlaceOfABuildError(t *testing.T) {
 	sheet := &Sheet{State: Rejected, Where: []Place{{"raft/raft.go", 7, 2, "undefined: tru\nCheck the spelling."}}}
 	if got, want := sheet.row().Reason, "raft/raft.go:7: undefined: tru"; got != want {
 		t.Errorf("the reason is %q, expected %q", got, want)
+	}
+}
+
+// A batch keeps each student's sheet as JSON, and writes the files about the class from that.
+func TestClassFilesNeedOnlyTheJSONOfASheet(t *testing.T) {
+	classFiles := func(sheets []*Sheet) string {
+		var b strings.Builder
+		c := ClassOf("Raft", sheets)
+		err := errors.Join(WriteClass(&b, c), WriteSummary(&b, c, sheets, MaxSummary),
+			WriteJUnit(&b, "Raft", sheets), WriteAnnotations(&b, "", sheets))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b.String()
+	}
+
+	sheets := append(sampleClass("en"), sheetWithMistakes("en"), sheetOf("text", Graded), sheetOf("text", Rejected))
+	for i, s := range sheets {
+		s.Student = fmt.Sprint("s", i)
+	}
+	var decoded []*Sheet
+	data, err := json.Marshal(sheets)
+	if err := errors.Join(err, json.Unmarshal(data, &decoded)); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(classFiles(sheets), classFiles(decoded)); diff != "" {
+		t.Errorf("(-original +decoded):\n%s", diff)
 	}
 }

@@ -24,15 +24,14 @@ var feedbackTemplate = template.Must(template.New("page").Funcs(template.FuncMap
 // A feedbackPage has the texts of the template, in the sheet's language.
 type feedbackPage struct {
 	*Sheet
-	Heading, Score string
-	Calculation    []string // the penalties and adjustments
-	Rejection      string   // the heading of Why, or "" if the tests ran
-	Columns        []string // the headings in the table of parts
-	Notes          []string // below that table
-	Failures       []pageFailure
-	Races          string
-	Lists          []pageList
-	Replay         string // the heading above the player, or "" if there is none
+	Heading, Assignment, Score string
+	Calculation                []string // the penalties and adjustments
+	Columns                    []string // the headings in the table of parts
+	Notes                      []string // below that table
+	Failures                   []pageFailure
+	Races                      string
+	Lists                      []pageList
+	Replay                     string // the heading above the player, or "" if there is none
 }
 
 // A pageFailure explains the tests that fail for one reason.
@@ -44,9 +43,10 @@ type pageList struct {
 }
 
 // WriteFeedbackPage writes s as one HTML file that works offline: the points, their calculation, and every failure that
-// the student may see. The page ends with the replay, unless that is nil.
-func WriteFeedbackPage(w io.Writer, s *Sheet, replay *report.ReplayPage) error {
+// the student may see. `assignment` stands below the student's name. The page ends with the replay, unless that is nil.
+func WriteFeedbackPage(w io.Writer, assignment string, s *Sheet, replay *report.ReplayPage) error {
 	page := s.feedbackPage()
+	page.Assignment = assignment
 	if replay == nil {
 		return feedbackTemplate.Execute(w, page)
 	}
@@ -63,7 +63,9 @@ func WriteFeedbackPage(w io.Writer, s *Sheet, replay *report.ReplayPage) error {
 
 func (s *Sheet) feedbackPage() *feedbackPage {
 	page := &feedbackPage{Sheet: s, Heading: s.feedbackHeading()}
-	if s.State != Ungraded {
+	if s.Excused {
+		page.Score = s.tr("You are excused from this assignment.", "你已免修这次作业。")
+	} else if s.State != Ungraded {
 		page.Score = s.formatScore()
 		if s.LateDays > 0 {
 			page.Calculation = []string{LateDeduction(s.Points, s.LateDays).In(s.Lang)}
@@ -71,8 +73,7 @@ func (s *Sheet) feedbackPage() *feedbackPage {
 		page.Calculation = append(page.Calculation, s.Steps...)
 	}
 	if s.State != Graded {
-		page.Rejection = s.Verdict
-		return page
+		return page // Why begins with the verdict
 	}
 
 	page.Columns = []string{partHeading.In(s.Lang), testsHeading.In(s.Lang), pointsHeading.In(s.Lang)}
