@@ -540,9 +540,10 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 	var points map[string]float64
 	var days map[string]int
 	graded := make(map[string]string) // the key of each result that has counted, by lab and submission
-	edit := "create the course"
 	for step := range 8 {
-		t.Log(edit)
+		if step > 0 {
+			t.Log(c.edit(r) + "; " + c.editReports(r))
+		}
 		if r.IntN(3) == 0 {
 			useVersion(t, fmt.Sprint("v1.", step))
 			c.goRelease = fmt.Sprint("go1.26.", r.IntN(3))
@@ -608,17 +609,18 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 			}
 		}
 		points, days = want, wantDays
-		edit = c.edit(r) + "; " + c.editReports(r)
 	}
 
 	// Without an edit, a run grades nothing, and leaves nothing to commit, even after an upgrade.
 	useVersion(t, "v2.0")
 	c.goRelease = "go1.27.0"
+	before := withoutRoot(t, dir)
 	again, err := gradeCourse(dir, out, c.adjust, gradeNothing)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if again.Written != nil {
-		t.Errorf("a repeated run changed %v, expected no change", again.Written)
+		t.Errorf("a repeated run changed %v, expected no change (-before +after):\n%s",
+			again.Written, cmp.Diff(before, withoutRoot(t, dir)))
 	}
 }
