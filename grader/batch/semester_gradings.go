@@ -301,7 +301,7 @@ func withoutChecksum(data []byte) (object []byte, checksum string, err error) {
 	field, _, found := bytes.Cut(data, []byte(`",`))
 	if found {
 		object = data[len(field)+1:]
-		object[0] = '{' // in place of the comma
+		object[0] = '{' // replaces the comma
 		checksum = ledger.Hash(object)
 	}
 	if !found || string(field) != checksumField+checksum {

@@ -110,7 +110,7 @@ func (h *hasher) copyFile(to io.Writer, path string) (size int64, err error) {
 }
 
 // The files that grade has written are checked with a CRC, which processors compute ten times as fast as SHA-256. It
-// only has to reveal accidents, because whoever can edit these files can also edit their stamps.
+// only has to reveal accidents, because anyone who can edit these files can also edit their stamps.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 func checksumOf(data []byte) uint32 { return crc32.Checksum(data, castagnoli) }
