@@ -80,11 +80,11 @@ func rewind(args []js.Value) any {
 }
 
 // act(action) executes an action such as "crash leader". It returns {line}, the action with roles replaced by node
-// names, such as "crash S2".
+// names, such as "crash S2". If the cluster refuses the action, it returns {error, refusal}, with a session.Refusal.
 func act(args []js.Value) any {
 	line, err := current.Act(args[0].String())
 	if err != nil {
-		return errorValue(err)
+		return map[string]any{"error": err.Error(), "refusal": string(session.RefusalOf(err))}
 	}
 	return map[string]any{"line": line}
 }

@@ -5,7 +5,6 @@ package session
 // names.
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -21,17 +20,21 @@ import (
 //
 // In the actions "cut" and "heal", the name "all" means every server. In "partition", the name "rest" means all
 // servers that aren't named.
+//
+// After an error, the run is unchanged, and RefusalOf returns the reason. It is no error if a server rejects a request,
+// as a follower does with "propose". That request and its response are part of the run.
 func (s *Session) Act(line string) (string, error) {
-	if strings.ContainsAny(line, "\n\r") || len(s.script.Actions) >= maxActions {
-		return "", fmt.Errorf("action: expected a single line, and at most %d actions in a run", maxActions)
+	if len(s.script.Actions) >= maxActions {
+		return "", refuse(RunFull, fmt.Sprintf("action: expected at most %d actions in a run", maxActions))
+	}
+	// Undo and links parse the script again, so it must not get a line that ParseScript rejects.
+	if err := checkText(fmt.Sprintf("at %d %s", s.cluster.Now(), line)); err != nil {
+		return "", refuse(BadText, "action: "+err.Error())
 	}
 
 	a, err := s.script.parseAction(line)
 	if err == nil {
 		err = s.execute(&a)
-	}
-	if err == ErrNobody {
-		return "", err
 	}
 	if err != nil {
 		return "", fmt.Errorf("action %q: %w", line, err)
@@ -78,7 +81,7 @@ func (s *Session) execute(a *action.Action) error {
 		}
 	case "dropMessage", "delayMessage", "duplicateMessage":
 		if !s.intercept(a.Message, *a) {
-			return errors.New("this message is no longer in flight")
+			return refuse(MessageGone, "this message is no longer in flight")
 		}
 	case "client":
 		return s.startOperation(nodes, *a)
@@ -229,7 +232,7 @@ func millis(n float64) sim.Time { return sim.Time(n * float64(sim.Millisecond)) 
 //	followerN  the Nth running server other than the leader, counting from 1; requires a leader
 //	downN      the Nth server that is down
 //
-// It returns ErrNobody if no server currently has the role.
+// It returns errNoSuchServer if no server currently has the role.
 func (s *Session) resolve(name string) (int, error) {
 	for n := range s.script.Servers + s.script.Clients {
 		if s.script.nameOf(n) == name {
@@ -263,7 +266,7 @@ func (s *Session) resolve(name string) (int, error) {
 		case err != nil || i < 1:
 			return 0, fmt.Errorf("unknown name %q", name)
 		case i > len(list):
-			return 0, ErrNobody
+			return 0, errNoSuchServer
 		}
 		return list[i-1], nil
 	}
@@ -273,10 +276,10 @@ func (s *Session) resolve(name string) (int, error) {
 	case name == "oldLeader" && oldest >= 0 && oldest != newest:
 		return oldest, nil
 	case name == "leader" || name == "oldLeader":
-		return 0, ErrNobody
+		return 0, errNoSuchServer
 	case strings.HasPrefix(name, "follower"):
 		if newest < 0 {
-			return 0, ErrNobody
+			return 0, errNoSuchServer
 		}
 		return pick(slices.DeleteFunc(up, func(n int) bool { return n == newest }), name[len("follower"):])
 	case strings.HasPrefix(name, "down"):

@@ -3,7 +3,6 @@ package session
 // This file checks that clients read no stale values, and executes the actions that start client operations.
 
 import (
-	"errors"
 	"strconv"
 	"strings"
 
@@ -220,7 +219,7 @@ func (s *Session) startOperation(nodes []int, a action.Action) error {
 		firstServer = nodes[1]
 	}
 	if !s.invoke(nodes[0], a.Name, strings.Join(a.Args, " "), firstServer, nil) {
-		return errors.New("this client's operation is still in progress")
+		return refuse(ClientBusy, "this client's operation is still in progress")
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package session
 import (
 	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 
@@ -22,6 +23,7 @@ import (
 //	load CLIENT OP MS [VALUE]    the client repeats OP, and waits MS milliseconds in between
 //	at NS ACTION...              an action at a virtual time in ns; times must not decrease
 //	until NS                     (optional) the end of the run
+//	playhead NS RECORDS          (optional) where a link opens: a time, and the number of records played by then
 //
 // Section 4 of labs/lessons/FORMAT.md lists the actions and the names of nodes.
 const scriptHead = "raftlab-cluster 1"
@@ -43,6 +45,15 @@ type Script struct {
 	Until            sim.Time // the time at which the run ends; 0 means after the last action
 	// FromZero numbers the servers from S0, like rf.me in a student's code. Otherwise they start at S1.
 	FromZero bool
+	// Playhead is the position at which the website opens a shared run, or nil for the run's end. It doesn't affect
+	// the run.
+	Playhead *Playhead
+}
+
+// A Playhead is a position in a run. The time alone doesn't identify it, because many records share one time.
+type Playhead struct {
+	At      sim.Time
+	Records int
 }
 
 // nameOf returns the name of node n, such as S2 or C1. Clients are always numbered from C1.
@@ -158,6 +169,14 @@ func (s *Script) parseLine(line string) error {
 		t, err := parseTime(rest)
 		s.Until = t
 		return err
+	case "playhead":
+		at, records, _ := strings.Cut(rest, " ")
+		t, err := parseTime(at)
+		if err != nil {
+			return err
+		}
+		s.Playhead = &Playhead{At: t}
+		return parseNumber(records, 0, math.MaxInt32, &s.Playhead.Records)
 	default:
 		return fmt.Errorf("unknown word %q", word)
 	}
@@ -216,6 +235,9 @@ func (s *Script) String() string {
 	}
 	if s.Until > 0 {
 		line("until", strconv.FormatInt(int64(s.Until), 10))
+	}
+	if p := s.Playhead; p != nil {
+		line("playhead", strconv.FormatInt(int64(p.At), 10), strconv.Itoa(p.Records))
 	}
 	return b.String()
 }

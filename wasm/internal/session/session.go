@@ -10,10 +10,6 @@ import (
 	"github.com/raftlab/raftlab/wasm/internal/toys"
 )
 
-// ErrNobody is returned if an action names a role, such as leader or follower1, that no server currently has. The
-// action was not executed, and can be retried later.
-var ErrNobody = errors.New("nobody")
-
 // A Session is a running simulated cluster, together with the script that reproduces it. Node IDs start at 0 with the
 // servers, and the clients follow.
 type Session struct {

@@ -1,7 +1,6 @@
 package session_test
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -134,7 +133,7 @@ func TestFixedTimeoutsSplitTheVote(t *testing.T) {
 	s := run(t, strings.Replace(fiveServers, "clients 1",
 		"clients 0\nexact\nset randomTimeouts false\nset preVote false\nset latencyMs 10 10", 1))
 	s.Advance(10*sim.Second, nil)
-	if _, err := s.Act("crash leader"); err != session.ErrNobody {
+	if _, err := s.Act("crash leader"); err == nil || session.RefusalOf(err) != session.NoSuchServer {
 		t.Errorf("after 10 s: %v, expected no leader", err)
 	}
 
@@ -298,7 +297,7 @@ func TestRandomClientOperationsUnderFaults(t *testing.T) {
 				for {
 					_, err := s.Act(line)
 					s.Advance(s.Now()+300*sim.Millisecond, nil)
-					if !errors.Is(err, session.ErrNobody) {
+					if err == nil || session.RefusalOf(err) != session.NoSuchServer {
 						if err != nil {
 							t.Fatal(err)
 						}

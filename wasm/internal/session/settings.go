@@ -82,11 +82,14 @@ func (s *Session) applyLinks(all bool) {
 func (s *Session) validateSettings() error {
 	switch {
 	case s.settings.ElectionMin <= 0 || s.settings.ElectionMax < s.settings.ElectionMin:
-		return errors.New("electionMs: expected two numbers above 0, the smaller first")
+		return refuse(BadSetting, "electionMs: expected two numbers above 0, the smaller first")
 	case s.settings.Members > s.script.Servers:
-		return fmt.Errorf("members: %d, but there are only %d servers", s.settings.Members, s.script.Servers)
-	case s.settings.Heartbeat <= 0 || s.settings.Heartbeat >= s.settings.ElectionMin:
-		return errors.New("heartbeatMs: expected a number above 0 and below electionMs")
+		return refuse(BadSetting,
+			fmt.Sprintf("members: %d, but there are only %d servers", s.settings.Members, s.script.Servers))
+	case s.settings.Heartbeat <= 0:
+		return refuse(BadSetting, "heartbeatMs: expected a number above 0")
+	case s.settings.Heartbeat >= s.settings.ElectionMin:
+		return refuse(SlowHeartbeat, "heartbeatMs: expected a number below electionMs")
 	}
 	return nil
 }

@@ -103,7 +103,9 @@ func (s *Script) checkAction(a action.Action) error {
 		return s.checkOperation(a.Name)
 	case a.Verb == "set":
 		// Check only this one setting. Whether it is consistent with the others depends on earlier actions in the run.
-		return (&Session{script: s, settings: toys.Default()}).changeSetting(settingWords(a))
+		if err := (&Session{script: s, settings: toys.Default()}).changeSetting(settingWords(a)); err != nil {
+			return refusalError{err, BadSetting}
+		}
 	}
 	return nil
 }

@@ -17,7 +17,8 @@ import (
 )
 
 var goodRun = "raftlab-run 1\nengine " + session.Engine + "\nhash " + strings.Repeat("0a", 32) +
-	"\nraftlab-cluster 1\nkind raft\nservers 3\nclients 1\nseed 7\nset loss 0.1\nload C1 put 50 k\nat 5000000 crash S1\nuntil 60000000\n"
+	"\nraftlab-cluster 1\nkind raft\nservers 3\nclients 1\nseed 7\nset loss 0.1\nload C1 put 50 k\nat 5000000 crash S1\nuntil 60000000\n" +
+	"playhead 5000000 12\n"
 
 func goodTrace(t testing.TB) []byte {
 	script, err := session.ParseScript(goodRun[strings.Index(goodRun, "raftlab-cluster"):])
