@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/raftlab/raftlab/grader/explain/activity"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/roles"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
@@ -31,14 +32,15 @@ type replay struct {
 	// holds the current term, or "" if it is unknown. r.Named also includes guesses that are based on names alone.
 	*roles.Roles
 
-	cases    func() exectrace.Cases // computed on first use
-	rules    []*rule
-	schema   *schema.Schema
-	now      int // the index of the current event in the trace
-	observer *observer.Observer
-	calls    *schema.Calls
-	starts   *roles.Starts
-	findings []*finding
+	cases     func() exectrace.Cases    // computed on first use
+	constants func() activity.Constants // computed on first use
+	rules     []*rule
+	schema    *schema.Schema
+	now       int // the index of the current event in the trace
+	observer  *observer.Observer
+	calls     *schema.Calls
+	starts    *roles.Starts
+	findings  []*finding
 	// skipRules is set while the current event comes from a goroutine that was paused for a long time. Its message may
 	// reflect a state that is seconds old, so the diagnosis rules must not compare it with the current state.
 	skipRules bool
@@ -103,7 +105,8 @@ const longestPause = 50
 func newReplay(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, rules []*rule) *replay {
 	r := &replay{
 		Trace: t, Roles: known, rules: rules, schema: messageSchema, cases: sync.OnceValue(t.FindCases),
-		observer: observer.New(t.Servers, messageSchema), calls: schema.NewCalls(messageSchema), starts: roles.NewStarts(),
+		constants: sync.OnceValue(func() activity.Constants { return activity.FindConstants(t.Code) }),
+		observer:  observer.New(t.Servers, messageSchema), calls: schema.NewCalls(messageSchema), starts: roles.NewStarts(),
 		leaderships: map[int64]*leadership{}, committed: map[int64]int64{}, hasSnapshots: roles.HasSnapshots(t),
 		stateStruct: known.StateStruct(), stateType: stateTypeOf(t, known.StateStruct()),
 	}

@@ -165,6 +165,11 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 		if name == "" {
 			continue
 		}
+		// A constant names the variable's own value, but not a part of it such as its length.
+		if name == string(v) {
+			before = r.constants().NameOf(v.Field(), before)
+			after = r.constants().NameOf(v.Field(), after)
+		}
 		text := fmt.Sprintf("S%d.%s %s→%s", server, name, before, after)
 		if w := r.findWriteOfPart(v, name, versions[first-1:last+1]); w >= 0 && r.setting(v)(r.Statement(w)) {
 			text += " (" + r.placeOf(w) + ")"

@@ -10,10 +10,13 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/activity"
+	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/roles"
 	"github.com/raftlab/raftlab/grader/explain/sampler"
 	"github.com/raftlab/raftlab/grader/explain/scan"
 	"github.com/raftlab/raftlab/grader/explain/timeline"
+	"github.com/raftlab/raftlab/grader/explain/tracer"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -31,6 +34,10 @@ type Variables struct {
 	// in chronological order.
 	Memory []VariableChange `json:"memory"`
 	Disk   []VariableChange `json:"disk"`
+
+	// Constants has the names that the student's code uses for values, by field and then by value. For example,
+	// Constants["role"]["2"] may be "leader".
+	Constants map[string]map[string]string `json:"constants,omitempty"`
 
 	// Logs lists the changes of the Raft logs. Only [Recording.VariablesWithLogs] sets it.
 	Logs []roles.LogChange `json:"logs,omitempty"`
@@ -102,7 +109,24 @@ func (r *Recording) Variables() (*Variables, error) {
 	})
 	v.Fields = fields.list
 	v.Values = values.list
+	v.nameValues(activity.FindConstants(tracer.Parse(r.program.Sources())))
 	return v, err
+}
+
+// nameValues fills in v.Constants for the values that occur in the run.
+func (v *Variables) nameValues(constants activity.Constants) {
+	v.Constants = map[string]map[string]string{}
+	for _, change := range slices.Concat(v.Memory, v.Disk) {
+		field, value := v.Fields[change[2]], v.Values[change[3]]
+		name := constants.NameOf(exectrace.Variable(field).Field(), value)
+		if name == value {
+			continue
+		}
+		if v.Constants[field] == nil {
+			v.Constants[field] = map[string]string{}
+		}
+		v.Constants[field][value] = name
+	}
 }
 
 // recentWindow is how far before a failure the variables are examined. The cause usually lies within this period.

@@ -113,6 +113,12 @@ func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 		t.Fatalf("the fields are %q, expected votedFor among them", v.Fields)
 	}
 
+	for _, c := range []struct{ field, value, want string }{{"votedFor", "-1", "nobody"}, {"role", "0", "follower"}} {
+		if got := v.Constants[c.field][c.value]; got != c.want {
+			t.Errorf("the value %s of %s is named %q, want %q", c.value, c.field, got, c.want)
+		}
+	}
+
 	// This function returns a server's value of votedFor after the trace record with the given index. A VariableChange
 	// is an array of four indexes: {record, server, field, new value}.
 	last := func(changes []recording.VariableChange, server, record int) (value string) {

@@ -332,6 +332,7 @@ export interface VariablesInfo {
   values: string[];
   memory: [number, number, number, number][];
   disk: [number, number, number, number][];
+  constants?: Record<string, Record<string, string>>;
   logs?: LogChange[];
 }
 

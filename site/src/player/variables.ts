@@ -65,14 +65,11 @@ export class Variables {
   /** The fields that had at least two different values on some server. */
   private readonly changedFields = new Set<number>();
 
-  /**
-   * The parameter `constants` gives names to the values of enum-like fields. For example, if it maps "role" to
-   * ["Follower", "Candidate", "Leader"], a role of 0 is shown as "Follower".
-   */
-  constructor({ fields, values, memory, disk }: VariablesInfo, constants = new Map<string, string[]>()) {
+  /** A value is shown as the constant that the student's code uses for it, such as "leader" for a role of 2. */
+  constructor({ fields, values, memory, disk, constants = {} }: VariablesInfo) {
     const text = (field: number, value: number): string => {
       const raw = values[value] ?? '';
-      return constants.get(fields[field]!)?.[Number.parseInt(raw, 10)] ?? raw;
+      return constants[fields[field]!]?.[raw] ?? raw;
     };
 
     this.fields = [...fields];
