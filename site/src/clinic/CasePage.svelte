@@ -111,7 +111,7 @@
       lines: quote.lines.map((line) => ({ ...line, file: clinicCase.file })),
     })),
   );
-  const variables = $derived(info?.variables && new Variables(info.variables, ENUM_NAMES));
+  const variables = $derived(info?.variables && new Variables({ constants: ENUM_NAMES, ...info.variables }));
 
   const propertyQuestion = $derived<QuestionData>({
     id: `${name}-property`,
@@ -144,10 +144,10 @@
     announce(asSentence(message));
   }
 
-  async function showRecord(record: number): Promise<void> {
+  async function showRecord(record: number, caption = ''): Promise<void> {
     revisitingBug = true;
     await tick();
-    player?.goToRecord(record);
+    player?.goToRecord(record, caption);
   }
 
   /** Applies one of the proposed fixes in the editor. */
@@ -236,7 +236,7 @@
             {lang}
             {study}
             found={causeAnswered}
-            onlook={(event) => void showRecord(event.record)}
+            onlook={(event) => void showRecord(event.record, event.what[lang])}
             onfound={() => storedProgress.markDone('clinic', `${name}-moment`)}
           />
         </section>

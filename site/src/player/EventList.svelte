@@ -201,6 +201,8 @@
     color: var(--quiet);
   }
   .elected,
+  .steppedDown,
+  .replaced,
   .committed,
   .crash,
   .restart,

@@ -26,8 +26,8 @@
     model: Model | undefined;
     /** The playback position in virtual ns. */
     time: number;
-    /** Moves the player to just after the record with the given number. */
-    onrecord: (record: number) => void;
+    /** Moves the player to just after the record with the given number. `caption` describes the chosen event. */
+    onrecord: (record: number, caption?: string) => void;
   }
   let { lang, failure: f, searching, ongo, model, time, onrecord }: Props = $props();
 
@@ -61,7 +61,10 @@
       {lang}
       {steps}
       {time}
-      ongo={(s) => onrecord(s.isCause ? findCauseRecord(model, f) : model.findRecordAt(s.time, s.server))}
+      ongo={(s) => {
+        if (s.isCause) onrecord(findCauseRecord(model, f));
+        else onrecord(model.findRecordAt(s.time, s.server), s.what[lang]);
+      }}
     />
   {:else if f.steps}
     <ol>

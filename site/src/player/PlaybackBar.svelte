@@ -85,6 +85,8 @@
    */
   const LABELLED_KINDS: MarkKind[] = [
     'elected',
+    'steppedDown',
+    'replaced',
     'crash',
     'restart',
     'freeze',

@@ -36,6 +36,7 @@
     eventCaption,
     frameDuration,
     idleCaption,
+    isOfKind,
     keyEventsOf,
     nextEventIndex,
     Pacer,
@@ -330,8 +331,11 @@
     pacer.reset();
   }
 
-  /** Pauses, and shows the state just after record number i. */
-  export function goToRecord(i: number): void {
+  /**
+   * Pauses, and shows the state just after record number i. If a page lists whole steps of a server, it passes a step's
+   * last record, which may be about something else. It should then also pass its own sentence as the `caption`.
+   */
+  export function goToRecord(i: number, caption = ''): void {
     const r = model.record(i);
     if (!r) return;
 
@@ -339,7 +343,9 @@
     playing = false;
     at = i + 1;
     time = r.t;
-    statusText = model.markAt(i) ? '' : describeRecord(m, model, r, i);
+    // A mark isn't enough: if it is no key event, the playback bar would describe an earlier event.
+    const isKeyEvent = keyEvents[nextEventIndex(keyEvents, i)]?.at === i;
+    statusText = caption || (isKeyEvent ? '' : describeRecord(m, model, r, i));
     pacer.reset();
     pausedForIdle = false;
     onpick?.({ record: i });
@@ -574,6 +580,7 @@
   /** The kinds of events that the "Jump to the next…" menu offers. */
   const jumpKinds = $derived<MarkKind[]>([
     ...COMMON_JUMP_KINDS,
+    ...(model.graded ? [] : ['steppedDown' as const, 'replaced' as const]),
     ...(model.violatingOperations.size > 0 ? ['witness' as const] : []),
     ...(model.run ? ['fault' as const, 'note' as const] : []),
     ...(model.run?.shards.length ? ['configuration' as const] : []),
@@ -619,7 +626,7 @@
           <p class="broken">
             <button type="button" onclick={() => showFailure(violation)}>
               ✸
-              <span>{m.brokenBanner(what, Math.round((model.failedAt ?? violation.t) / 1e6))}</span>
+              <span>{m.brokenBanner(what, Math.round(violation.t / 1e6))}</span>
             </button>
           </p>
           {#if customCaption && reasonOpenAt === at}
@@ -669,8 +676,7 @@
         if (revealedEvents[i]) goToRecord(revealedEvents[i].at);
         else seek(model.start);
       }}
-      onjump={(kind) =>
-        void jumpToEvent(1, (k) => k.kind === kind || (kind === 'client' && k.kind === 'witness'))}
+      onjump={(kind) => void jumpToEvent(1, (k) => isOfKind(model, k, kind))}
       onpace={(p) => {
         pace = p;
         pacer.reset();

@@ -2,10 +2,10 @@
   // A failure next to the player of its run, for the pages without an editor: the HTML replay, the checkout page and
   // /run/. A lab page puts the same components into its panes. If the run passed, or is a shared trace without a
   // report, the player takes the whole width.
-  import { type Snippet, untrack } from 'svelte';
+  import { type Snippet, tick, untrack } from 'svelte';
   import type { VariablesInfo } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
-  import { findCauseRecord, findViolation, markCause } from './cause.ts';
+  import { endAtFailure, findCauseRecord, findViolation, markCause } from './cause.ts';
   import type { Failure } from './decodedRun.ts';
   import FailureEvidence from './FailureEvidence.svelte';
   import FailureView from './FailureView.svelte';
@@ -65,6 +65,8 @@
   );
 
   function open(run: Model): void {
+    const kept = failure && endAtFailure(run, failure.time);
+    if (kept !== undefined) decodedVariables?.truncate(kept);
     run.failedAt = failure?.time;
     run.stuckOperation = failure?.stuckOperation;
     const start = failure ? markCause(run, failure) : (sharedCause?.at ?? findViolation(run));
@@ -82,9 +84,12 @@
   });
 
   /** Shows the state just after the record with the given number. On a phone, that takes scrolling. */
-  export function goToRecord(record: number): void {
-    player?.goToRecord(record);
-    stage.querySelector('.scene')?.scrollIntoView({ block: 'nearest' });
+  export async function goToRecord(record: number, caption = ''): Promise<void> {
+    player?.goToRecord(record, caption);
+
+    // The new caption decides the height of the playback bar. If the bar and the cluster don't both fit, the bar wins.
+    await tick();
+    for (const part of ['.scene', '.dock']) stage.querySelector(part)?.scrollIntoView({ block: 'nearest' });
   }
 </script>
 

@@ -45,9 +45,9 @@
     if (selected >= 0 || selectedMessage > 0) details = true;
   });
 
-  /** Pauses, and shows the state just after the record with the given number. */
-  export function goToRecord(record: number): void {
-    player?.goToRecord(record);
+  /** Pauses, and shows the state just after the record with the given number. Player describes `caption`. */
+  export function goToRecord(record: number, caption = ''): void {
+    player?.goToRecord(record, caption);
   }
 </script>
 

@@ -60,6 +60,25 @@ export function timelineOf(failure: Failure): TimelineRow[] {
 export const findViolation = (model: Model): number | undefined =>
   model.marks.find((k) => k.kind === 'broken')?.at;
 
+/**
+ * Ends a recorded run at the time of its failure, so that the player and the report name the same time. The trace can
+ * go on: a stalled run continues for half a second to look for a deadlock. Returns the number of records that are kept
+ * before the violation, or undefined if the run already ends there.
+ */
+export function endAtFailure(model: Model, time: number): number | undefined {
+  const violation = model.record(findViolation(model) ?? -1);
+  if (!violation || violation.t <= time) return undefined;
+
+  const keep = model.countAt(time);
+  const moved = { ...violation, t: time };
+  model.truncate(keep, time);
+  model.run?.truncate(keep);
+  model.run?.logChanges.delete(keep);
+  model.run?.addRecord(moved, []);
+  model.append([moved]);
+  return keep;
+}
+
 /** Returns the moment of a failure's cause. For a stall without one, it uses the timeline's last server event. */
 function momentOf(failure: Failure): Moment | undefined {
   const isStall = failure.kind === 'liveness';

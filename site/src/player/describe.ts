@@ -3,9 +3,9 @@
 import { asSentence } from './format.ts';
 import { describeShardMoves } from './groups.ts';
 import type { PlayerMessages } from './messages.ts';
-import type { Model, NodeState } from './model.ts';
+import { type Model, type NodeState, overwrittenEntries } from './model.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
-import { isReply, Kind, Role, type TraceRecord } from './trace.ts';
+import { isReply, Kind, MsgKind, Role, type TraceRecord } from './trace.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 const MAX_TEXT_LENGTH = 40;
@@ -219,6 +219,44 @@ function isLoadedFromDisk(model: Model, at: number): boolean {
   return false;
 }
 
+/**
+ * Explains why a built-in server refused the request in record number `at`. The response contains only a Go error's
+ * text, so the reason is derived from the server's role.
+ */
+export function describeRefusal(m: PlayerMessages, model: Model, at: number): string {
+  const request = model.record(at)!;
+  const n = nodeName(model, request.node);
+  if (model.stateAfter(at).nodes[request.node]!.role !== Role.Leader) return m.say.refusedAsFollower(n);
+  return request.name === 'members' ? m.say.refusedMembers(n) : m.say.refusedBacklog(n);
+}
+
+/** Returns the number of the Request record that the Respond record number `at` answers at once, or -1. */
+function findRequest(model: Model, at: number): number {
+  const { t, id } = model.record(at)!;
+  for (let i = at - 1; model.record(i)?.t === t; i--)
+    if (model.record(i)!.kind === Kind.Request && model.record(i)!.id === id) return i;
+  return -1;
+}
+
+/** Explains why a leader becomes a follower in record number `at`. */
+function describeSteppingDown(m: PlayerMessages, model: Model, at: number): string {
+  const { node, status } = model.record(at)!;
+  const n = nodeName(model, node);
+  const before = model.stateAfter(at).nodes[node]!;
+  if (status!.term > before.term) return m.say.stepsDownForTerm(n, status!.term);
+
+  const isMember = model.members(node, before).some((size) => node < size);
+  return isMember ? m.say.stepsDownAlone(n) : m.say.stepsDownRemoved(n);
+}
+
+/** Names the entries that the LogWrite record number `at` overwrites, as in "entry 4 (“x”)". */
+export function describeOverwritten(m: PlayerMessages, model: Model, at: number): string {
+  const write = model.record(at)!;
+  const { index, entries } = overwrittenEntries(model.stateAfter(at).nodes[write.node]!, write);
+  if (entries.length > 1) return m.say.entryRange(index, index + entries.length - 1);
+  return m.say.oneEntry(index, formatEntry(entries[0]!.data));
+}
+
 /** Returns a sentence that describes record r. `at` is the record's number. */
 export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, at: number): string {
   const n = r.node >= 0 ? nodeName(model, r.node) : '';
@@ -237,12 +275,19 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
       return say.boot(n, r.id);
     case Kind.Tick:
       return say.tick(n);
-    case Kind.Receive:
-      return say.receive(n, peer, r.name);
+    case Kind.Receive: {
+      // A reply has the method of its request, and only its Send record tells the two apart.
+      const isAnswer = model.run && model.stateAfter(at).flights.get(r.id)?.kind === MsgKind.Reply;
+      return isAnswer ? say.receiveReply(n, peer, r.name) : say.receive(n, peer, r.name);
+    }
     case Kind.CallFailed:
       return say.callFailed(n, peer, r.name);
     case Kind.Request:
       if (model.graded && r.name === 'snapshot') return say.takeSnapshot(n, r.index);
+      if (!model.graded && model.responseTo(at)?.flag === false)
+        return r.name === 'start'
+          ? say.refusedCommand(n, formatBytes(r.data))
+          : describeRefusal(m, model, at);
       return r.name === 'start'
         ? say.propose(n, unquote(model.run?.formatPayload(at)) || formatBytes(r.data))
         : say.request(n, r.name, formatBytes(r.data));
@@ -263,15 +308,19 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
       return say.apply(n, r.index, model.run?.formatPayload(at) || formatEntry(r.data));
     case Kind.ApplySnapshot:
       return say.applySnapshot(n, r.index);
-    case Kind.Respond:
+    case Kind.Respond: {
       if (model.graded && !model.startCallIds.has(r.id)) return say.answers(n);
       if (r.flag) return say.accepted(n, r.index, r.term);
-      return say.refused(n, model.run ? '' : formatBytes(r.data));
+      const request = model.graded ? -1 : findRequest(model, at);
+      return request < 0 ? say.refused(n) : describeRefusal(m, model, request);
+    }
     case Kind.Observe: {
       const status = r.status!;
       switch (model.markAt(at)?.kind) {
         case 'elected':
           return say.elected(n, status.term);
+        case 'steppedDown':
+          return describeSteppingDown(m, model, at);
         case 'campaign':
           return say.campaign(n, status.term);
         case 'committed':
@@ -284,6 +333,7 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
         : say.inTerm(n, status.term);
     }
     case Kind.LogWrite:
+      if (model.markAt(at)?.kind === 'replaced') return say.replaces(n, describeOverwritten(m, model, at));
       if (!r.entries) return say.logEmpty(n, r.index);
       return (isLoadedFromDisk(model, at) ? say.logLoad : say.logWrite)(
         n,

@@ -37,6 +37,8 @@ const en = {
   begin: 'The cluster is ready',
   idle: (leader: string) => `${leader} leads. Its heartbeats tell the others that it is alive.`,
   idleAlone: (leader: string) => `${leader} still leads, but its heartbeats reach no other server.`,
+  idleWithOldLeader: (leader: string, term: number, old: string, oldTerm: number) =>
+    `${leader} leads term ${term}. ${old} doesn’t know, and still leads term ${oldTerm}.`,
   /** The punctuation mark that ends a sentence. */
   stop: '.',
   /** The second sentence of an event's caption, which gives the event's reason or consequence. Keyed by MarkKind. */
@@ -44,6 +46,7 @@ const en = {
     campaign: 'Its election timer ran out, so it asks for votes.',
     elected: 'A majority voted for it.',
     committed: 'A committed entry can’t be lost.',
+    replaced: 'Where logs differ, the leader’s log wins.',
     crash: 'What it had on disk remains.',
     restart: 'It reads its term, its vote and its log from disk.',
   } as Partial<Record<string, string>>,
@@ -66,6 +69,8 @@ const en = {
   /** The short labels of events on the timeline. */
   short: {
     elected: (n: string) => `${n} elected`,
+    steppedDown: (n: string) => `${n} steps down`,
+    replaced: () => 'replaced',
     campaign: (n: string) => `${n}: candidate`,
     vote: (n: string) => `${n} votes`,
     committed: () => 'committed',
@@ -232,6 +237,8 @@ const en = {
   /** The names of the kinds of events, keyed by MarkKind. */
   marks: {
     elected: 'leader elected',
+    steppedDown: 'leader steps down',
+    replaced: 'entry replaced',
     committed: 'entry committed',
     broken: 'property broken',
     cause: 'look here',
@@ -294,6 +301,7 @@ const en = {
     boot: (n: string, incarnation: number) => (incarnation > 1 ? `${n} restarts` : `${n} starts`),
     tick: (n: string) => `${n}: a timer fires`,
     receive: (n: string, from: string, m: string) => `${n} receives ${m} from ${from}`,
+    receiveReply: (n: string, from: string, m: string) => `${n} receives ${from}’s reply to ${m}`,
     callFailed: (n: string, to: string, m: string) => `${n}: no answer from ${to} to ${m}`,
     takeSnapshot: (n: string, index: number) => `The service gives ${n} a snapshot up to index ${index}`,
     request: (n: string, op: string, data: string) =>
@@ -309,7 +317,19 @@ const en = {
     applySnapshot: (n: string, index: number) => `${n} applies a snapshot up to ${index}`,
     accepted: (n: string, index: number, term: number) => `${n} accepts: index ${index}, term ${term}`,
     answers: (n: string) => `${n} answers the test`,
-    refused: (n: string, why: string) => `${n} refuses${why ? `: ${why}` : ''}`,
+    refused: (n: string) => `${n} refuses`,
+    refusedCommand: (n: string, command: string) => `${n} refuses “${command}”`,
+    refusedAsFollower: (n: string) => `${n} isn’t the leader, and refuses`,
+    refusedBacklog: (n: string) => `${n} has too many uncommitted entries, and refuses`,
+    refusedMembers: (n: string) => `${n} refuses to change the members until its entries are committed`,
+    stepsDownForTerm: (n: string, term: number) => `${n} learns of term ${term}, and steps down`,
+    stepsDownAlone: (n: string) => `${n} hears from no majority, and steps down`,
+    stepsDownRemoved: (n: string) => `${n} is no longer a member, and steps down`,
+    // The parameter `entries` of the next two sentences is a result of oneEntry or entryRange.
+    replaces: (n: string, entries: string) => `${n} replaces its ${entries}`,
+    stepsDownAndReplaces: (n: string, entries: string) => `${n} steps down, and replaces its ${entries}`,
+    oneEntry: (index: number, command: string) => `entry ${index}${command && ` (“${command}”)`}`,
+    entryRange: (from: number, to: number) => `entries ${from} to ${to}`,
     inTerm: (n: string, term: number) => `${n} is in term ${term}`,
     observe: (n: string, role: string, term: number, commit: number) =>
       `${n}: ${role}, term ${term}, commit ${commit}`,
@@ -383,11 +403,14 @@ const zh: PlayerMessages = {
   begin: '集群已就绪',
   idle: (leader) => `${leader} 是领导者。它用心跳告诉其他服务器自己还活着。`,
   idleAlone: (leader) => `${leader} 仍是领导者，但没有任何服务器能收到它的心跳。`,
+  idleWithOldLeader: (leader, term, old, oldTerm) =>
+    `${leader} 领导任期 ${term}。${old} 不知情，仍在领导任期 ${oldTerm}。`,
   stop: '。',
   why: {
     campaign: '它的选举计时器到时了，于是请求投票。',
     elected: '多数派投票给了它。',
     committed: '已提交的条目不会丢失。',
+    replaced: '日志不一致时，以领导者的为准。',
     crash: '磁盘上的内容还在。',
     restart: '它从磁盘读回任期、投票和日志。',
   },
@@ -406,6 +429,8 @@ const zh: PlayerMessages = {
   leads: (n, term) => `${n} 是任期 ${term} 的领导者`,
   short: {
     elected: (n) => `${n} 当选`,
+    steppedDown: (n) => `${n} 下台`,
+    replaced: () => '被覆盖',
     campaign: (n) => `${n} 参选`,
     vote: (n) => `${n} 投票`,
     committed: () => '已提交',
@@ -575,6 +600,8 @@ const zh: PlayerMessages = {
   },
   marks: {
     elected: '选出领导者',
+    steppedDown: '领导者下台',
+    replaced: '条目被覆盖',
     committed: '条目被提交',
     broken: '性质被破坏',
     cause: '请看这里',
@@ -620,6 +647,7 @@ const zh: PlayerMessages = {
     boot: (n, incarnation) => (incarnation > 1 ? `${n} 重启` : `${n} 启动`),
     tick: (n) => `${n}：定时器到期`,
     receive: (n, from, m) => `${n} 收到 ${from} 的 ${m}`,
+    receiveReply: (n, from, m) => `${n} 收到 ${from} 对 ${m} 的回复`,
     callFailed: (n, to, m) => `${n}：${to} 没有回复 ${m}`,
     takeSnapshot: (n, index) => `服务把截至索引 ${index} 的快照交给 ${n}`,
     request: (n, op, data) =>
@@ -635,7 +663,18 @@ const zh: PlayerMessages = {
     applySnapshot: (n, index) => `${n} 应用到 ${index} 为止的快照`,
     accepted: (n, index, term) => `${n} 接受：索引 ${index}，任期 ${term}`,
     answers: (n) => `${n} 回复测试`,
-    refused: (n, why) => `${n} 拒绝${why ? `：${why}` : ''}`,
+    refused: (n) => `${n} 拒绝`,
+    refusedCommand: (n, command) => `${n} 拒绝了“${command}”`,
+    refusedAsFollower: (n) => `${n} 不是领导者，拒绝了请求`,
+    refusedBacklog: (n) => `${n} 未提交的条目太多，拒绝了请求`,
+    refusedMembers: (n) => `${n} 还有条目没有提交，拒绝了成员变更`,
+    stepsDownForTerm: (n, term) => `${n} 得知已是任期 ${term}，于是下台`,
+    stepsDownAlone: (n) => `${n} 联系不上多数派，于是下台`,
+    stepsDownRemoved: (n) => `${n} 不再是集群成员，于是下台`,
+    replaces: (n, entries) => `${n} 覆盖了自己的${entries}`,
+    stepsDownAndReplaces: (n, entries) => `${n} 下台，并覆盖了自己的${entries}`,
+    oneEntry: (index, command) => `条目 ${index}${command && `（“${command}”）`}`,
+    entryRange: (from, to) => `条目 ${from} 到 ${to}`,
     inTerm: (n, term) => `${n} 在任期 ${term}`,
     observe: (n, role, term, commit) => `${n}：${role}，任期 ${term}，提交 ${commit}`,
     elected: (n, term) => `${n} 当选任期 ${term} 的领导者`,

@@ -128,6 +128,8 @@ export interface CardLine {
  * The kinds of notable events. The less obvious ones are:
  * - broken: a property is violated.
  * - cause: the step that explains a failure, such as a broken rule of Raft.
+ * - steppedDown: a leader becomes a follower without a crash.
+ * - replaced: a server overwrites entries of its log.
  * - request: a server receives a request, such as a call of Start.
  * - client: a client's operation starts or returns.
  * - witness: like client, for an operation in the smallest history that demonstrates the violation.
@@ -137,6 +139,8 @@ export interface CardLine {
  */
 export type MarkKind =
   | 'elected'
+  | 'steppedDown'
+  | 'replaced'
   | 'committed'
   | 'broken'
   | 'cause'
@@ -441,6 +445,13 @@ function applyLogChange(
  */
 export const shownCommit = (n: NodeState): number => (n.up ? n.commit || (n.logRead ? n.applied : 0) : 0);
 
+/** Returns the entries of a server's log that a LogWrite record overwrites, and the index of the first of them. */
+export function overwrittenEntries(n: NodeState, write: TraceRecord): { index: number; entries: LogEntry[] } {
+  const old = write.index > n.base ? n.log.slice(write.index - n.base - 1) : [];
+  const firstChange = old.findIndex((entry, i) => entry.term !== write.entries?.[i]?.term);
+  return { index: write.index + firstChange, entries: firstChange < 0 ? [] : old.slice(firstChange) };
+}
+
 const utf8 = new TextDecoder();
 
 /**
@@ -497,10 +508,7 @@ export class Model {
   hasInferredState = false;
   /** The grader's failure message in the user's language, or '' if there is none. */
   failureMessage = '';
-  /**
-   * The time at which the test failed, in ns. The trace may end later, because a stalled run continues briefly to look
-   * for a deadlock.
-   */
+  /** The time at which the test failed, in ns, if the page has the grader's report. */
   failedAt: number | undefined;
   /** The time of the failure's cause, in ns, or Infinity if none is known. */
   causedAt = Infinity;
@@ -709,6 +717,16 @@ export class Model {
     return -1;
   }
 
+  /** Returns the Respond record for the Request record number `at`, if the server responded at the same instant. */
+  responseTo(at: number): TraceRecord | undefined {
+    const { t, id } = this.record(at)!;
+    for (let i = at + 1; this.record(i)?.t === t; i++) {
+      const r = this.record(i)!;
+      if (r.kind === Kind.Respond && r.id === id) return r;
+    }
+    return undefined;
+  }
+
   /** Returns a copy of the state after the first n records. */
   stateAfter(n: number): ClusterState {
     const want = Math.max(this.first, Math.min(n, this.count));
@@ -797,14 +815,24 @@ export class Model {
         const votesAreKnown = before.full && status.full;
         const votedForPeer = status.vote >= 0 && status.vote < this.servers && status.vote !== r.node;
         const voteIsNew = before.vote !== status.vote || before.term < status.term;
+        // The caption names the reason for stepping down, which we know only for the built-in Raft.
+        const stepsDown = !this.graded && before.role === Role.Leader && status.role === Role.Follower;
         if (roleOrTermChanged && status.role === Role.Leader) this.addMark('elected', r);
         else if (roleOrTermChanged && status.role === Role.Candidate) this.addMark('campaign', r);
+        else if (stepsDown) this.addMark('steppedDown', r);
         else if (votesAreKnown && votedForPeer && voteIsNew) this.addMark('vote', r);
 
         if (status.full && status.commit > this.highestCommit) {
           this.highestCommit = status.commit;
-          this.addMark('committed', r);
+          // A leader steps down when it commits its own removal. The record has room for only one caption.
+          if (!stepsDown) this.addMark('committed', r);
         }
+        break;
+      }
+      case Kind.LogWrite: {
+        const before = this.head.nodes[r.node];
+        if (!this.graded && before && overwrittenEntries(before, r).entries.length > 0)
+          this.addMark('replaced', r);
         break;
       }
       case Kind.Apply:

@@ -10,7 +10,7 @@
 
 import { countBefore } from './binarySearch.ts';
 import type { Proposal } from './decodedRun.ts';
-import { describeRecord, formatEntry, nodeName, violationText } from './describe.ts';
+import { describeOverwritten, describeRecord, formatEntry, nodeName, violationText } from './describe.ts';
 import { findPartitions } from './layout.ts';
 import type { PlayerMessages } from './messages.ts';
 import { type ClusterState, leadersOf, type Mark, type MarkKind, type Model } from './model.ts';
@@ -67,8 +67,23 @@ function isSameEvent(model: Model, first: Mark, second: Mark): boolean {
   if (first.node !== second.node) return false;
   // A new leader often announces its election in its output.
   if (first.kind === 'note') return second.kind === 'elected';
+  // One message can both depose a leader and overwrite its entries.
+  if (first.kind === 'replaced') return second.kind === 'steppedDown';
   // One commit may cover many entries.
   return [first, second].every((k) => k.kind === 'committed' && model.record(k.at)!.kind === Kind.Apply);
+}
+
+/** Returns the mark of the entries that a leader overwrites in the very step in which it steps down, if any. */
+function findIncludedReplacement(model: Model, keyEvent: Mark): Mark | undefined {
+  const previous = model.marks[nextEventIndex(model.marks, keyEvent.at) - 1];
+  return previous?.kind === 'replaced' && isSameEvent(model, previous, keyEvent) ? previous : undefined;
+}
+
+/** Reports whether a search for events of the given kind stops at a key event. */
+export function isOfKind(model: Model, keyEvent: Mark, kind: MarkKind): boolean {
+  if (keyEvent.kind === kind) return true;
+  if (kind === 'replaced') return findIncludedReplacement(model, keyEvent) !== undefined;
+  return kind === 'client' && keyEvent.kind === 'witness';
 }
 
 /**
@@ -95,6 +110,12 @@ export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): {
     if (!s.cut.includes(1)) return { what: m.healed, why: '' };
   }
 
+  const replacement = findIncludedReplacement(model, keyEvent);
+  if (replacement) {
+    const entries = describeOverwritten(m, model, replacement.at);
+    return { what: m.say.stepsDownAndReplaces(nodeName(model, r.node), entries), why: m.why['replaced']! };
+  }
+
   if (keyEvent.kind === 'committed' && r.kind === Kind.Observe) {
     const n = model.stateAfter(keyEvent.at + 1).nodes[r.node]!;
     const entry = n.log[n.commit - n.base - 1];
@@ -108,11 +129,16 @@ export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): {
 /** Returns the caption for a time without key events, or '' if no leader is known. */
 export function idleCaption(m: PlayerMessages, model: Model, state: ClusterState): string {
   // Name the leader with the highest term, because a deposed leader may still consider itself leader.
-  const leader = leadersOf(state, model.servers).find((i) => state.nodes[i]!.full);
+  const [leader, oldLeader] = leadersOf(state, model.servers).filter((i) => state.nodes[i]!.full);
   if (leader === undefined) return '';
 
   const name = nodeName(model, leader);
-  if (model.graded) return m.leads(name, state.nodes[leader]!.term);
+  const { term } = state.nodes[leader]!;
+  if (model.graded) return m.leads(name, term);
+
+  const oldTerm = oldLeader === undefined ? term : state.nodes[oldLeader]!.term;
+  if (oldTerm < term) return m.idleWithOldLeader(name, term, nodeName(model, oldLeader!), oldTerm);
+
   const isHeard = state.nodes
     .slice(0, model.servers)
     .some((peer, i) => i !== leader && peer.up && !state.cut[leader * model.nodes + i]);

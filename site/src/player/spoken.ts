@@ -65,5 +65,5 @@ export function spokenCaption(m: PlayerMessages, model: Model, keyEvent: Mark, i
 
 /** Returns the full stop that `text` needs to be a sentence, or ''. */
 export function missingStop(m: PlayerMessages, text: string): string {
-  return /[\p{L}\p{N}”)]$/u.test(text) ? m.stop : '';
+  return /[\p{L}\p{N}”)）]$/u.test(text) ? m.stop : '';
 }

@@ -46,6 +46,23 @@ test('a learner names the property, finds the moment, and chooses a change', asy
   await page.close();
 });
 
+test('the caption describes the event that was opened', async () => {
+  // In these cases, the event's step ends with another event, such as an applied entry.
+  for (const name of ['07-everybody-or-nobody', '12-the-stubborn-follower']) {
+    const { page } = await site.open(`clinic/${name}/`);
+    await page.waitForSelector('[data-case=on]');
+    const property = page.locator(`[data-question="${name}-property"]`);
+    const order = (await property.getAttribute('data-order'))!.split(',');
+    await property.locator('input').nth(order.indexOf('0')).check();
+
+    for (const [i, event] of readStudy(name).events.entries()) {
+      await page.locator('[data-events] .event').nth(i).click();
+      await page.locator('.caption').getByText(event.what.en, { exact: true }).waitFor();
+    }
+    await page.close();
+  }
+});
+
 test('the details have the variables that matter, with the roles by name', async () => {
   const { page } = await site.open('clinic/04-forgotten-vote/');
   const names = page.locator('.servers tbody th');

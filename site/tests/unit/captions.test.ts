@@ -3,16 +3,17 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createModel, parseScript } from '../../src/cluster/session.ts';
+import { DecodedRun } from '../../src/player/decodedRun.ts';
 import { describeRecord, serverCaption } from '../../src/player/describe.ts';
 import { visibleLegendItems } from '../../src/player/legendItems.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { fullRingOf, Model, timerLeft } from '../../src/player/model.ts';
-import { eventCaption, idleCaption } from '../../src/player/playback.ts';
+import { eventCaption, idleCaption, isOfKind, keyEventsOf } from '../../src/player/playback.ts';
 import { talliesOf } from '../../src/player/tallies.ts';
-import { Kind, newRecord, Role, type TraceRecord } from '../../src/player/trace.ts';
+import { Kind, MsgKind, newRecord, Role, type TraceRecord } from '../../src/player/trace.ts';
 import { VIOLATION_HEADLINES } from '../../src/player/violations.ts';
 import { actionText, playgroundMessages } from '../../src/playground/messages.ts';
-import { INITIAL_SCRIPT } from '../../src/playground/scenarios.ts';
+import { emptyClusterScript, INITIAL_SCRIPT } from '../../src/playground/scenarios.ts';
 import { Engine, root } from './engine.ts';
 
 const engine = await Engine.load();
@@ -208,4 +209,78 @@ test('the caption doesn’t claim that anybody hears an isolated leader', async 
     const { model, state } = await run(...actions);
     assert.equal(idleCaption(playerMessages('en'), model, state), wanted);
   }
+});
+
+/** Returns the captions of the leaders that step down, and of the entries that are replaced. */
+function captionsOfOldLeaders(model: Model, lang: 'en' | 'zh'): string[] {
+  return keyEventsOf(model)
+    .filter((k) => k.kind === 'steppedDown' || k.kind === 'replaced')
+    .map((k) => eventCaption(playerMessages(lang), model, k).what);
+}
+
+test('a leader that is cut off keeps accepting writes, and later steps down and loses them', async () => {
+  const session = engine.openSession(INITIAL_SCRIPT);
+  const { model } = session;
+  await session.act('partition S0/rest');
+  await session.act('timeOut S1');
+  await session.runTo(20e9);
+  assert.equal(
+    idleCaption(playerMessages('en'), model, model.stateAfter(model.count)),
+    'S1 leads term 2. S0 doesn’t know, and still leads term 1.',
+  );
+
+  await session.act('propose S0 1 x');
+  assert.equal(model.stateAfter(model.count).nodes[0]!.log.length, 4);
+  await session.act('healAll');
+  await session.runTo(21e9);
+  await session.act('propose S1 1 y');
+  await session.runTo(22e9);
+  assert.deepEqual(captionsOfOldLeaders(model, 'en'), [
+    'S0 learns of term 2, and steps down',
+    'S0 replaces its entry 4 (“x”)',
+  ]);
+  assert.deepEqual(captionsOfOldLeaders(model, 'zh'), [
+    'S0 得知已是任期 2，于是下台',
+    'S0 覆盖了自己的条目 4（“x”）',
+  ]);
+});
+
+test('one message that deposes a leader and replaces its entries has one caption', async () => {
+  const session = engine.openSession(INITIAL_SCRIPT);
+  const { model } = session;
+  for (const action of ['partition S0/rest', 'propose S0 2 x', 'timeOut S1']) await session.act(action);
+  await session.runTo(1e9);
+  await session.act('heal S1 S0');
+  await session.act('propose S1 1 y');
+  await session.runTo(2e9);
+  assert.deepEqual(captionsOfOldLeaders(model, 'en'), ['S0 steps down, and replaces its entries 4 to 5']);
+  assert.equal(keyEventsOf(model).filter((k) => isOfKind(model, k, 'replaced')).length, 1);
+});
+
+test('the caption says why a leader steps down without a new term', async () => {
+  for (const [setting, actions, wanted] of [
+    ['set checkQuorum true', ['partition S1/rest'], 'S1 hears from no majority, and steps down'],
+    ['set members 3', ['set members 1'], 'S1 is no longer a member, and steps down'],
+  ] as const) {
+    const session = engine.openSession(
+      `${emptyClusterScript(3, 0, 1)}${setting}\nat 100000000 timeOut S1\nuntil 500000000\n`,
+    );
+    for (const action of actions) await session.act(action);
+    await session.runTo(3e9);
+    assert.equal(captionsOfOldLeaders(session.model, 'en')[0], wanted);
+  }
+});
+
+test('an arriving reply is not called a request', () => {
+  const rpc = { name: 'AppendEntries', id: 1 };
+  const records = [
+    { ...newRecord(1, Kind.Send), ...rpc, node: 1, peer: 0, term: MsgKind.Reply },
+    { ...newRecord(2, Kind.Receive), ...rpc, node: 0, peer: 1 },
+  ];
+  const model = new Model(2, 0, new DecodedRun({ values: [], at: {} }, records));
+  model.append(records);
+  assert.equal(
+    describeRecord(playerMessages('en'), model, records[1]!, 1),
+    'S0 receives S1’s reply to AppendEntries',
+  );
 });

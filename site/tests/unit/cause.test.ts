@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { failureHighlight, ProgramModel } from '../../src/livecluster/model.ts';
 import {
+  endAtFailure,
   findRowRecord,
   markCause,
   markSharedCause,
@@ -187,4 +188,17 @@ test('a shared trace with a missing or malformed cause marks none', () => {
     markSharedCause(model, header);
     assert.ok(!model.marks.some((k) => k.cause), cause);
   }
+});
+
+test('a stalled run ends at the time of its failure, although its trace goes on', () => {
+  const model = new Model(3, 0, undefined, true);
+  model.append([newRecord(5, Receive), newRecord(12, Send), newRecord(14, Violation)]);
+  assert.equal(endAtFailure(model, 14), undefined);
+  assert.equal(endAtFailure(model, 9), 1);
+  assert.deepEqual(model.records, [newRecord(5, Receive), newRecord(9, Violation)]);
+  assert.deepEqual(
+    model.marks.map((k) => [k.kind, k.at, k.t]),
+    [['broken', 1, 9]],
+  );
+  assert.equal(model.end, 9);
 });

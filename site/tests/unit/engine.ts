@@ -5,9 +5,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { ActionError } from '../../src/cluster/api.ts';
+import { ActionError, type ClusterUpdate } from '../../src/cluster/api.ts';
 import { loadEngine } from '../../src/cluster/nodeLoader.ts';
-import type { ActionTarget } from '../../src/cluster/session.ts';
+import { type ActionTarget, LiveSession } from '../../src/cluster/session.ts';
 import type { WasmCluster as Raw } from '../../src/cluster/worker.ts';
 import { RecordDecoder, type TraceRecord } from '../../src/player/trace.ts';
 import { REPLAY } from '../tools.ts';
@@ -44,8 +44,44 @@ export class Engine implements ActionTarget {
 
   async act(line: string): Promise<void> {
     const r = this.raw.act(line);
-    if ('error' in r) throw new ActionError(r.error);
+    if ('error' in r) throw new ActionError(r.error, r.refusal);
     this.publishRecords(this.now);
+  }
+
+  /** Runs a script in a LiveSession, as the playground does. It replaces `onrecords`, and ends any earlier session. */
+  openSession(script: string): LiveSession {
+    const pending: TraceRecord[] = [];
+    this.onrecords = (records) => pending.push(...records);
+    const update = (): ClusterUpdate => ({
+      records: pending.splice(0),
+      now: this.now,
+      flights: new Float64Array(),
+    });
+
+    this.create(script);
+    return new LiveSession(
+      {
+        create: async (text) => {
+          this.create(text);
+          return update();
+        },
+        rewind: async (t, actions) => {
+          this.rewind(t, actions);
+          return update();
+        },
+        act: async (line) => {
+          await this.act(line);
+          return { line, update: update() };
+        },
+        advance: async (t) => {
+          await this.runTo(t);
+          return update();
+        },
+        close: () => {},
+      },
+      script,
+      update(),
+    );
   }
 
   hash(): string {
