@@ -4,6 +4,7 @@
 // - api.ts (this file) is the main thread's client for the web worker in worker.ts, which runs the module.
 // - load.ts downloads the module.
 // - session.ts adds the history of a run, with undo and redo.
+// - isolation.ts keeps together the actions that cut a server off, or reconnect it.
 // - share.ts and short.ts turn a run into a link.
 // - nodeLoader.ts runs the same module in Node.js.
 //
@@ -30,6 +31,8 @@ export type WorkerRequest =
 export interface WorkerResponse {
   /** The error message, or undefined if the request succeeded. */
   error?: string;
+  /** For `act`, the reason for the error. */
+  refusal?: ClusterRefusal;
   /** Whether the error is a panic of the Go program. */
   panicked?: boolean;
   /** The cluster's current virtual time. */
@@ -52,14 +55,24 @@ export interface WorkerResponse {
   ms?: number;
 }
 
-/** The cluster rejected an action or another request. */
-export class ActionError extends Error {
-  /** Whether the action names a role that no server has right now, such as "leader" during an election. */
-  readonly isUnresolvedName: boolean;
+/** The reason why a cluster didn't perform an action. wasm/internal/session/refusal.go explains each one. */
+export type ClusterRefusal =
+  | 'noSuchServer'
+  | 'messageGone'
+  | 'clientBusy'
+  | 'slowHeartbeat'
+  | 'badSetting'
+  | 'badText'
+  | 'runFull'
+  | 'unsupported';
 
-  constructor(message: string) {
+/** The cluster rejected an action or another request. The message is English, so show the user the `reason`. */
+export class ActionError extends Error {
+  readonly reason: ClusterRefusal;
+
+  constructor(message: string, reason: ClusterRefusal = 'unsupported') {
     super(message);
-    this.isUnresolvedName = message === 'nobody';
+    this.reason = reason;
   }
 }
 
@@ -255,7 +268,8 @@ export class ClusterWorker implements Engine {
 
     const response = await this.connection.call(this.id, request);
     if (response.error === undefined) return response;
-    throw response.panicked ? new PanicError(response.error) : new ActionError(response.error);
+    if (response.panicked) throw new PanicError(response.error);
+    throw new ActionError(response.error, response.refusal);
   }
 }
 

@@ -6,7 +6,9 @@
 // unless a comment gives another unit.
 
 import { type MarkKind, Model } from '../player/model.ts';
+import { Kind } from '../player/trace.ts';
 import { ActionError, type ClusterUpdate, ClusterWorker, type Engine, PanicError } from './api.ts';
+import { groupActions } from './isolation.ts';
 
 /** An action, such as "crash S1", and the virtual time at which it was performed. */
 export interface TimedAction {
@@ -14,6 +16,12 @@ export interface TimedAction {
   line: string;
   /** The number of records before the action, or undefined if the action comes from the initial script. */
   record?: number;
+}
+
+/** A position in a run: a time, and the number of records played. Many records share one time. */
+export interface Playhead {
+  time: number;
+  at: number;
 }
 
 /** The parts of a script that the website needs. wasm/internal/session/script.go defines the format. */
@@ -33,6 +41,8 @@ export interface ParsedScript {
   actions: TimedAction[];
   /** The time at which the script ends, or 0 if it has no `until` line. */
   until: number;
+  /** The position at which the run was shared, if that is not its end. */
+  playhead?: Playhead;
 }
 
 /** Parses a script without validating it. The engine reports errors when it runs the script. */
@@ -75,16 +85,19 @@ export function parseScript(script: string): ParsedScript {
       case 'until':
         parsed.until = Number(rest[0]);
         break;
+      case 'playhead':
+        parsed.playhead = { time: Number(rest[0]), at: Number(rest[1]) };
+        break;
     }
   }
   return parsed;
 }
 
-/** Returns a script without its `at` and `until` lines. */
+/** Returns the lines of a script that configure the cluster. */
 const headerOf = (script: string): string =>
   script
     .split('\n')
-    .filter((l) => l !== '' && !/^(at|until) /.test(l))
+    .filter((l) => l !== '' && !/^(at|until|playhead) /.test(l))
     .join('\n');
 
 /** Returns an empty model for the run of a script. */
@@ -140,7 +153,7 @@ export class LiveSession {
   private readonly subscribers = new Set<(forked: boolean) => void>();
   /** Resolves when the last queued job has finished. */
   private queueTail: Promise<unknown> = Promise.resolve();
-  /** The initial script without its `at` and `until` lines. */
+  /** The lines of the initial script that configure the cluster. */
   private readonly scriptHeader: string;
   /** The history before each action, oldest first. */
   private undoStack: History[] = [];
@@ -251,8 +264,11 @@ export class LiveSession {
    *
    * `line` may contain several actions, one per line, which are undone together. If the engine rejects any of the
    * actions, this method throws an ActionError and leaves the session unchanged. After a panic, it throws a PanicError.
+   *
+   * The result lists the actions as they were stored. The records that they caused at once begin at the first action's
+   * `record`, and end before the record number `end`.
    */
-  act(line: string, t = Infinity): Promise<void> {
+  act(line: string, t = Infinity): Promise<{ actions: readonly TimedAction[]; end: number }> {
     return this.enqueue(async () => {
       const before = this.history;
       const fork = t < this.model.end ? await this.engine.rewind(t, this.actions.length) : undefined;
@@ -278,6 +294,7 @@ export class LiveSession {
       this.undoStack.push(before);
       this.redoStack = [];
       this.notify(false);
+      return { actions: this.actions.slice(-results.length), end: this.model.count };
     });
   }
 
@@ -311,11 +328,12 @@ export class LiveSession {
         return panicked;
       }
 
-      const last = this.actions.at(-1);
-      if (!last || !this.canUndo) return undefined;
+      const last = groupActions(this.userActions).at(-1);
+      if (!last) return undefined;
 
-      // A run that was opened from a link has actions but an empty undo stack. In that case, drop the last action.
-      const to = this.undoStack.pop() ?? { actions: this.actions.slice(0, -1), end: last.at };
+      // After a reload or a link, the run has actions but an empty undo stack. In that case, drop the last action.
+      const kept = this.actions.slice(0, -last.line.split('\n').length);
+      const to = this.undoStack.pop() ?? { actions: kept, end: last.at };
       this.redoStack.push(this.history);
       await this.restore(to);
       return last;
@@ -340,7 +358,7 @@ export class LiveSession {
 
       this.undoStack.push(this.history);
       await this.restore(to);
-      return to.actions.at(-1);
+      return groupActions(to.actions).at(-1);
     });
   }
 
@@ -398,9 +416,17 @@ export class LiveSession {
     this.notify(true);
   }
 
-  /** Returns the run's hash and the script that reproduces the run. The engine must implement `hash`. */
-  hashAndScript(): Promise<{ hash: string; script: string }> {
-    return this.enqueue(() => this.engine.hash!());
+  /**
+   * Returns the run's hash and the script that reproduces the run. The engine must implement `hash`. The simulation is
+   * usually ahead of the picture, so pass the `playhead` if the script is for a link.
+   */
+  hashAndScript(playhead?: Playhead): Promise<{ hash: string; script: string }> {
+    return this.enqueue(async () => {
+      const { hash, script } = await this.engine.hash!();
+      if (!playhead || (playhead.time >= this.model.end && playhead.at >= this.model.count))
+        return { hash, script };
+      return { hash, script: `${script}playhead ${Math.floor(playhead.time)} ${playhead.at}\n` };
+    });
   }
 
   /** Returns the settings in effect at time t, by name. For example, "electionMs" may map to ["150", "300"]. */
@@ -409,9 +435,22 @@ export class LiveSession {
     for (const a of this.actions) {
       if (a.at > t) break;
       const [verb, name, ...words] = a.line.split(' ');
-      if (verb === 'set' && name) values.set(name, words);
+      if (verb !== 'set' || !name) continue;
+      if (name === 'members' && this.isRefusedMembership(a.at, Number(words[0]))) continue;
+      values.set(name, words);
     }
     return values;
+  }
+
+  /** Reports whether the leader refused to change to `size` members at time t. Other settings need no consent. */
+  private isRefusedMembership(t: number, size: number): boolean {
+    const { model } = this;
+    for (let at = model.countAt(t - 1); model.record(at)?.t === t; at++) {
+      const { kind, name, index } = model.record(at)!;
+      if (kind === Kind.Request && name === 'members' && index === size)
+        return model.responseTo(at)?.flag === false;
+    }
+    return false;
   }
 
   /** Drops the actions and records after time t. The engine must already be rewound to t. */
@@ -473,7 +512,8 @@ export async function runActions(
         await target.act(a.line);
         break;
       } catch (e) {
-        if (!(e instanceof ActionError && e.isUnresolvedName) || target.now - due > MAX_WAIT_NS) throw e;
+        if (!(e instanceof ActionError && e.reason === 'noSuchServer') || target.now - due > MAX_WAIT_NS)
+          throw e;
         await target.runTo(target.now + RETRY_INTERVAL_NS);
       }
     }
@@ -488,6 +528,8 @@ export function asActionTarget(session: LiveSession): ActionTarget {
       return session.model.end;
     },
     runTo: (t) => session.runTo(t),
-    act: (line) => session.act(line),
+    act: async (line) => {
+      await session.act(line);
+    },
   };
 }

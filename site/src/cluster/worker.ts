@@ -2,7 +2,7 @@
 
 // Go's loader defines the global class Go.
 import '../../public/wasm/wasm_exec.js';
-import type { WorkerMessage, WorkerRequest, WorkerResponse } from './api.ts';
+import type { ClusterRefusal, WorkerMessage, WorkerRequest, WorkerResponse } from './api.ts';
 
 /**
  * The API that wasm/cluster/main.go exposes to JavaScript. On success, `create`, `rewind` and `advance` return the new
@@ -13,7 +13,7 @@ export interface WasmCluster {
   engine: string;
   create(script: string): number | { error: string };
   rewind(t: number, actions: number): number | { error: string };
-  act(action: string): { line: string } | { error: string };
+  act(action: string): { line: string } | { error: string; refusal: ClusterRefusal };
   advance(t: number, budget: number): number;
 
   /** Returns the records since the last call, in the binary trace format. */
@@ -105,8 +105,8 @@ function handleRequest(instance: Instance, cluster: WasmCluster, request: Worker
 
     case 'act': {
       const r = cluster.act(request.action);
-      if ('error' in r) response.error = r.error;
-      else response.text = r.line;
+      if ('error' in r) return { ...response, ...r };
+      response.text = r.line;
       break;
     }
     case 'hash':

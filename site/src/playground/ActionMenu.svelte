@@ -4,10 +4,22 @@
   //
   // Each button passes a line such as "crash S1" to the callback `act`. The Go package internal/sim/action defines the
   // syntax of these lines. An action takes effect at the playhead, which is the virtual time on display.
+  import { isolationLines, reconnectionLines } from '../cluster/isolation.ts';
   import type { LiveSession } from '../cluster/session.ts';
   import { formatBytes, messageText, nodeName } from '../player/describe.ts';
   import type { ClusterState } from '../player/model.ts';
   import { actionButtonText, actionText, type PlaygroundMessages } from './messages.ts';
+  import {
+    findArgumentRefusal,
+    findDelayRefusal,
+    findPauseRefusal,
+    findProposalRefusal,
+    findStateRefusal,
+    MAX_COMMANDS,
+    MAX_DELAY_MS,
+    MAX_PAUSE_MS,
+    type Refusal,
+  } from './refusals.ts';
 
   interface Props {
     m: PlaygroundMessages;
@@ -34,6 +46,8 @@
     /** Whether the actions behind the "⋯" button are visible. */
     expanded: boolean;
     act: (line: string) => Promise<void>;
+    /** Tells the user why a disabled button does nothing. */
+    refuse: (reason: Refusal) => void;
   }
   let {
     m,
@@ -48,17 +62,18 @@
     minimalControls,
     expanded = $bindable(),
     act,
+    refuse,
   }: Props = $props();
 
-  // The values of the menu's input fields.
+  // The values of the menu's input fields. An empty number field is null.
   let command = $state('x');
-  let commandCount = $state(1);
-  let delayMs = $state(50);
+  let commandCount = $state<number | null>(1);
+  let delayMs = $state<number | null>(50);
   let key = $state('x');
   let clientValue = $state('1');
   /** The name of the server that a client contacts first, or '' to let the client choose. */
   let firstServer = $state('');
-  let pauseMs = $state(100);
+  let pauseMs = $state<number | null>(100);
 
   const model = $derived(session.model);
   const kind = $derived(session.initialScript.kind);
@@ -89,14 +104,14 @@
     return lines.filter((line) => line === nextProposal || !proposals.includes(line));
   });
 
+  const isCut = (from: number, to: number): boolean => cluster.cut[from * model.nodes + to] === 1;
+  const otherNodes = $derived([...cluster.nodes.keys()].filter((i) => i !== selected));
   /** The IDs of the nodes whose link with the selected node is cut in at least one direction. */
-  const unreachableNodes = $derived.by(() => {
-    const n = model.nodes;
-    const isCut = (from: number, to: number): boolean => cluster.cut[from * n + to] === 1;
-    return [...cluster.nodes.keys()].filter(
-      (i) => i !== selected && (isCut(selected, i) || isCut(i, selected)),
-    );
-  });
+  const unreachableNodes = $derived(otherNodes.filter((i) => isCut(selected, i) || isCut(i, selected)));
+  const unreachableClients = $derived(unreachableNodes.filter((i) => i >= model.servers).map(name));
+  // The menu cuts only links between servers, so that a client can still write to a leader that is cut off.
+  const reachesServer = $derived(otherNodes.some((i) => i < model.servers && !isCut(selected, i)));
+  const hearsServer = $derived(otherNodes.some((i) => i < model.servers && !isCut(i, selected)));
   /** The selected message, if it is in flight at the playhead. */
   const flight = $derived(selectedMessage > 0 ? cluster.flights.get(selectedMessage) : undefined);
 
@@ -137,25 +152,37 @@
     return last !== undefined && !last.line.endsWith(' 0');
   });
 
-  function sendOperation(op: string): void {
-    let args = '';
-    if (op === 'put' || op === 'add' || op === 'append') args = `${key} ${clientValue}`;
-    else if (op === 'write') args = clientValue;
-    else if (op === 'get' || op === 'read') args = key;
-
-    void act(`client ${selectedName} ${op} ${firstServer || '-'} ${args}`.trimEnd());
-  }
-
-  /** Cuts or heals the selected server's links in both directions. */
-  async function changeLinks(verb: 'cut' | 'heal'): Promise<void> {
-    const lines = [`${verb} ${selectedName} all`, `${verb} all ${selectedName}`];
-    // In an action, the word "all" stands only for the servers, so links to clients have to be healed by name.
-    const clients = unreachableNodes.filter((i) => i >= model.servers).map(name);
-    if (verb === 'heal' && clients.length > 0)
-      lines.push(`heal ${selectedName} ${clients}`, `heal ${clients} ${selectedName}`);
-    await act(lines.join('\n'));
+  /** Returns the fields that a client's operation takes, in the order in which its action lists them. */
+  function argumentsOf(op: string): { key?: string; value?: string } {
+    if (op === 'put' || op === 'add' || op === 'append') return { key, value: clientValue };
+    if (op === 'write') return { value: clientValue };
+    return op === 'get' || op === 'read' ? { key } : {};
   }
 </script>
+
+<!--
+  A button that is disabled while its action can't work. It uses aria-disabled, so that it keeps the keyboard focus, and
+  a press can give the reason. `knownRefusal` is a reason that the caller has found, such as an empty field.
+-->
+{#snippet actionButton(label: string, line: string, knownRefusal?: Refusal)}
+  {@const refusal = findStateRefusal(line, selected, cluster) ?? knownRefusal}
+  <button
+    type="button"
+    aria-disabled={refusal && true}
+    onclick={() => (refusal ? refuse(refusal) : act(line))}
+  >
+    {label}
+  </button>
+{/snippet}
+
+{#snippet operationButton(op: string)}
+  {@const args = argumentsOf(op)}
+  {@render actionButton(
+    m.operations[op] ?? op,
+    ['client', selectedName, op, firstServer || '-', ...Object.values(args)].join(' '),
+    findArgumentRefusal(args),
+  )}
+{/snippet}
 
 {#snippet expandButton()}
   <button
@@ -183,7 +210,7 @@
 
 {#snippet quickButtons()}
   {#each availableActions as line (line)}
-    <button type="button" onclick={() => act(line)}>{actionButtonText(m, line)}</button>
+    {@render actionButton(actionButtonText(m, line), line)}
   {/each}
 {/snippet}
 
@@ -203,28 +230,28 @@
         )}</b
       >
       <button type="button" onclick={() => act(`dropMessage ${selectedMessage}`)}>{m.drop}</button>
-      <button type="button" onclick={() => act(`delayMessage ${selectedMessage} ${delayMs}`)}>
-        {m.delay}
-      </button>
-      <button type="button" onclick={() => act(`duplicateMessage ${selectedMessage} ${delayMs}`)}>
-        {m.duplicate}
-      </button>
-      <label><input type="number" min="0" max="10000" bind:value={delayMs}> {m.ms}</label>
+      {@render actionButton(m.delay, `delayMessage ${selectedMessage} ${delayMs}`, findDelayRefusal(delayMs))}
+      {@render actionButton(
+        m.duplicate,
+        `duplicateMessage ${selectedMessage} ${delayMs}`,
+        findDelayRefusal(delayMs),
+      )}
+      <label><input type="number" min="0" max={MAX_DELAY_MS} bind:value={delayMs}> {m.ms}</label>
     {:else}
-      <span>{m.messageGone}</span>
+      <span>{m.refusals.messageGone}</span>
     {/if}
   {:else if selected >= model.servers}
     {@render quickButtons()}
     {#if availableActions.length === 0}
       {#each operations.slice(0, 2) as op (op)}
-        <button type="button" onclick={() => sendOperation(op)}>{m.operations[op] ?? op}</button>
+        {@render operationButton(op)}
       {/each}
     {/if}
     {#if operations.includes('get') || operations.includes('read')}
       {@render expandButton()}
       {#if expanded}
         {#each operations.slice(availableActions.length === 0 ? 2 : 0) as op (op)}
-          <button type="button" onclick={() => sendOperation(op)}>{m.operations[op] ?? op}</button>
+          {@render operationButton(op)}
         {/each}
         <label>{m.key} <input class="short" bind:value={key}></label>
         {#if operations.includes('put')}
@@ -243,15 +270,10 @@
           {#if hasWorkload}
             <button type="button" onclick={() => act(`work ${selectedName} 0`)}>{m.rest}</button>
           {:else}
-            <button
-              type="button"
-              onclick={() => act(`work ${selectedName} ${Math.max(1, Math.floor(pauseMs || 1))}`)}
-            >
-              {m.work}
-            </button>
+            {@render actionButton(m.work, `work ${selectedName} ${pauseMs}`, findPauseRefusal(pauseMs))}
             <label
               >{m.everyMs}
-              <input class="short" type="number" min="1" max="1000000" bind:value={pauseMs}></label
+              <input class="short" type="number" min="1" max={MAX_PAUSE_MS} bind:value={pauseMs}></label
             >
           {/if}
         {/if}
@@ -266,11 +288,13 @@
     {@render crashOrRestartButton()}
   {:else}
     {@render crashOrRestartButton()}
-    {#if unreachableNodes.length < model.nodes - 1}
-      <button type="button" onclick={() => changeLinks('cut')}>{m.isolate}</button>
+    {#if reachesServer || hearsServer}
+      <button type="button" onclick={() => act(isolationLines(selectedName))}>{m.isolate}</button>
     {/if}
     {#if unreachableNodes.length > 0}
-      <button type="button" onclick={() => changeLinks('heal')}>{m.heal}</button>
+      <button type="button" onclick={() => act(reconnectionLines(selectedName, unreachableClients))}>
+        {m.heal}
+      </button>
     {/if}
     {@render quickButtons()}
     {@render expandButton()}
@@ -278,15 +302,14 @@
       {@const plainRaft = kind === 'raft' || (kind === 'program' && model.clients === 0)}
       {#if plainRaft && node?.up}
         {#if kind === 'raft' && !availableActions.includes(`timeOut ${selectedName}`)}
-          <button type="button" onclick={() => act(`timeOut ${selectedName}`)}>{m.timeOut}</button>
+          {@render actionButton(m.timeOut, `timeOut ${selectedName}`)}
         {/if}
         <span class="group">
-          <button
-            type="button"
-            onclick={() => act(`propose ${selectedName} ${commandCount || 1} ${command || 'x'}`)}
-          >
-            {m.propose}
-          </button>
+          {@render actionButton(
+            m.propose,
+            `propose ${selectedName} ${commandCount} ${command}`,
+            findProposalRefusal(command, commandCount),
+          )}
           <label
             ><span class="sr-only">{m.value}</span><input
               class="short"
@@ -295,13 +318,17 @@
             ></label
           >
           <label>
-            × <input class="short" type="number" min="1" max="1000" bind:value={commandCount}>
+            × <input class="short" type="number" min="1" max={MAX_COMMANDS} bind:value={commandCount}>
             <span class="sr-only">{m.times}</span>
           </label>
         </span>
       {/if}
-      <button type="button" onclick={() => act(`cut ${selectedName} all`)}>{m.muffle}</button>
-      <button type="button" onclick={() => act(`cut all ${selectedName}`)}>{m.deafen}</button>
+      {@render actionButton(
+        m.muffle,
+        `cut ${selectedName} all`,
+        reachesServer ? undefined : 'linksUnchanged',
+      )}
+      {@render actionButton(m.deafen, `cut all ${selectedName}`, hearsServer ? undefined : 'linksUnchanged')}
       {#if node?.up}
         <select
           aria-label={m.crashAfter}

@@ -3,6 +3,7 @@
   // settings, partitions and individual links, the status of the safety properties, and the user's past actions.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import { groupActions } from '../cluster/isolation.ts';
   import type { LiveSession } from '../cluster/session.ts';
   import { formatMilliseconds, nodeName } from '../player/describe.ts';
   import { Kind } from '../player/trace.ts';
@@ -16,6 +17,8 @@
     session: LiveSession;
     /** The cluster's settings at the playhead, by name. */
     settings: ReadonlyMap<string, string[]>;
+    /** The cut links at the playhead, as in ClusterState. */
+    cut: Uint8Array;
     /**
      * Counts the session's changes. The session is not reactive, so derived values read this counter to stay current.
      */
@@ -29,7 +32,7 @@
     /** Extra content for the top of the menu. */
     menuItems?: Snippet | undefined;
   }
-  let { m, lang, session, settings, version, act, partition, onseek, menuItems }: Props = $props();
+  let { m, lang, session, settings, cut, version, act, partition, onseek, menuItems }: Props = $props();
 
   // The inputs of the network section: the two ends of a link, and each node's side of a partition.
   let from = $state(0);
@@ -40,9 +43,12 @@
   const kind = $derived(session.initialScript.kind);
   const name = (i: number): string => nodeName(model, i);
   const nodes = $derived(Array.from({ length: model.nodes }, (_, i) => i));
+  const isCut = $derived(cut[from * model.nodes + to] === 1);
+  const firstGroup = $derived(nodes.filter((i) => inFirstGroup[i]));
+  const secondGroup = $derived(nodes.filter((i) => !inFirstGroup[i]));
   const userActions = $derived.by(() => {
     void version;
-    return session.userActions;
+    return groupActions(session.userActions);
   });
 
   /** The five properties in Figure 3 of the Raft paper, plus the rule that a server votes only once per term. */
@@ -95,8 +101,8 @@
           {/each}
           <button
             type="button"
-            onclick={() =>
-              partition([nodes.filter((i) => inFirstGroup[i]), nodes.filter((i) => !inFirstGroup[i])])}
+            disabled={firstGroup.length === 0 || secondGroup.length === 0}
+            onclick={() => partition([firstGroup, secondGroup])}
           >
             {m.split}
           </button>
@@ -119,11 +125,13 @@
               {/each}
             </select>
           </label>
-          <button type="button" disabled={from === to} onclick={() => act(`cut ${name(from)} ${name(to)}`)}>
-            {m.cut}
-          </button>
-          <button type="button" disabled={from === to} onclick={() => act(`heal ${name(from)} ${name(to)}`)}>
-            {m.healOne}
+          <!-- One button has both jobs, so that it keeps the keyboard focus. -->
+          <button
+            type="button"
+            disabled={from === to}
+            onclick={() => act(`${isCut ? 'heal' : 'cut'} ${name(from)} ${name(to)}`)}
+          >
+            {isCut ? m.healOne : m.cut}
           </button>
         </fieldset>
       </details>

@@ -20,6 +20,7 @@
   import { MenuFocus } from './focus.ts';
   import { actionText, playgroundMessages } from './messages.ts';
   import PanicNotice from './PanicNotice.svelte';
+  import { describeResult, type Refusal } from './refusals.ts';
   import { resolveRoles, targetNodeOf } from './suggestedAction.ts';
 
   /** The props that go to the Player unchanged. */
@@ -44,6 +45,8 @@
     playing?: boolean;
     /** The initial playhead in virtual nanoseconds. The default is the session's current time. */
     startTime?: number | undefined;
+    /** The number of records played at `startTime`. The default includes all records of that instant. */
+    startRecord?: number | undefined;
     /** Whether actions are disabled. The toolbar then shows only `leadingTools`. */
     locked?: boolean;
     /** Whether to hide the toolbar and reduce a server's actions to crashing and restarting. */
@@ -56,6 +59,8 @@
     selectedMessage?: number;
     /** Called after each successful action of the user. */
     onact?: (() => void) | undefined;
+    /** Called by Undo once the run has no action left to undo. Without it, Undo is then disabled. */
+    onundorun?: (() => void) | undefined;
     /** The action that the learner should perform next, such as "crash leader". It gets a highlighted button. */
     suggestedAction?: string;
     /** Actions that get their own button, such as "propose * 1 a". A * stands for the selected server. */
@@ -72,12 +77,14 @@
     lang,
     playing = $bindable(false),
     startTime,
+    startRecord,
     locked = false,
     minimalControls = false,
     showUndo = true,
     selected = $bindable(-1),
     selectedMessage = $bindable(0),
     onact,
+    onundorun,
     suggestedAction = '',
     quickActions = [],
     leadingTools,
@@ -97,13 +104,13 @@
   let time = $state(startTime ?? session.model.end);
   /** The number of records up to the playhead. */
   // svelte-ignore state_referenced_locally
-  let at = $state(startTime === undefined ? session.model.count : session.model.countAt(startTime));
+  let at = $state(startRecord ?? session.model.countAt(startTime ?? Infinity));
   /** Whether the playhead is at the furthest point played so far. It is false after the user rewinds. */
   let atLatest = $state(true);
 
   /** The toolbar's message about the last action, undo or redo. */
   let statusText = $state('');
-  /** Whether the cluster rejected the last action. */
+  /** Whether the last action failed. */
   let refused = $state(false);
   /** Whether the action menu also shows its less common actions. */
   let menuExpanded = $state(false);
@@ -157,6 +164,19 @@
   });
   $effect(() => onplayhead?.(at, time));
 
+  /** The time for which a refusal stays while the cluster runs on. After that, its reason may no longer be true. */
+  const REFUSAL_MS = 8000;
+  $effect(() => {
+    if (!refused || !statusText || !playing) return;
+    const timer = setTimeout(clearStatus, REFUSAL_MS);
+    return () => clearTimeout(timer);
+  });
+
+  function clearStatus(): void {
+    statusText = '';
+    refused = false;
+  }
+
   // Select the node that the suggested action applies to, so that the node's menu opens. When the suggestion goes
   // away, clear the selection, unless the user has selected a different node in the meantime.
   const target = $derived(targetNodeOf(suggestedAction, clusterState, model));
@@ -188,6 +208,10 @@
     announce(text + missingStop(playerMessages(lang), text));
   }
 
+  function refuse(reason: Refusal): void {
+    showStatus(m.refusals[reason], true);
+  }
+
   /** Pauses at virtual time t, and makes the player treat t as the present instead of a point in the past. */
   export function pauseAt(t: number): void {
     playing = false;
@@ -206,10 +230,11 @@
 
     pendingAction = line;
     try {
-      await session.act(line, time < model.end ? time : Infinity);
-      time = session.actions.at(-1)?.at ?? time;
+      const result = await session.act(line, time < model.end ? time : Infinity);
+      time = result.actions.at(-1)!.at;
       at = model.countAt(time);
-      showStatus(m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line))));
+      const notice = describeResult(model, result, lang);
+      showStatus(notice.text, notice.refused);
       player?.resumeIfIdle();
 
       // Close the action menu, because it would cover the action's effects. The menu stays open if the user is on the
@@ -226,7 +251,7 @@
     } catch (e) {
       if (e instanceof PanicError) return; // PanicNotice reports it
       if (!(e instanceof ActionError)) throw e;
-      showStatus(e.isUnresolvedName ? m.nobody : m.actionFailed(e.message), true);
+      refuse(e.reason);
     } finally {
       pendingAction = '';
     }
@@ -237,7 +262,8 @@
   }
 
   export async function undo(): Promise<void> {
-    seekToAction(await session.undo(), m.undone);
+    if (session.canUndo) seekToAction(await session.undo(), m.undone);
+    else onundorun?.();
   }
 
   async function redo(): Promise<void> {
@@ -246,7 +272,7 @@
 
   async function reset(): Promise<void> {
     await session.reset();
-    statusText = '';
+    clearStatus();
     pauseAt(model.end);
   }
 
@@ -296,6 +322,7 @@
     {minimalControls}
     bind:expanded={menuExpanded}
     {act}
+    {refuse}
   />
 {/snippet}
 
@@ -308,7 +335,7 @@
     {@render leadingTools?.()}
     {#if showUndo}
       <!-- These buttons use aria-disabled, because a disabled button would lose the keyboard focus. -->
-      <button type="button" aria-disabled={!canUndo} onclick={undo} title="{m.undo} (Ctrl+Z)">
+      <button type="button" aria-disabled={!canUndo && !onundorun} onclick={undo} title="{m.undo} (Ctrl+Z)">
         ↶ <span>{m.undo}</span>
       </button>
       <button
@@ -327,13 +354,16 @@
       </button>
     {/if}
     {#if clusterState.cut.includes(1)}
-      <button type="button" onclick={() => act('healAll')}>{m.healAll}</button>
+      <button type="button" class="heal-all" aria-label={m.healAll} onclick={() => act('healAll')}>
+        <span>{m.healAll}</span><b>{m.healOne}</b>
+      </button>
     {/if}
     <ClusterMenu
       {m}
       {lang}
       {session}
       {settings}
+      cut={clusterState.cut}
       {version}
       {act}
       {partition}
@@ -417,8 +447,15 @@
     border-radius: 8px;
     white-space: normal;
   }
-  /* Phones have room only for the buttons' icons. The labels and the status remain for screen readers. */
+  .heal-all b {
+    display: none;
+    font-weight: inherit;
+  }
+  /* Phones have room only for icons and single words. The labels and the status remain for screen readers. */
   @container (max-width: 36rem) {
+    .heal-all b {
+      display: inline;
+    }
     .tools button span,
     .said:not(.refused) {
       position: absolute;
@@ -426,6 +463,14 @@
       block-size: 1px;
       overflow: hidden;
       clip-path: inset(50%);
+    }
+    /* A refusal doesn't fit between the buttons. It goes into the corner below them, and lets taps through. */
+    .said.refused {
+      position: absolute;
+      inset: calc(100% + 0.25rem) 0 auto auto;
+      max-inline-size: 40%;
+      line-height: 1.25;
+      pointer-events: none;
     }
   }
 </style>

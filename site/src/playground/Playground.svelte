@@ -6,19 +6,19 @@
   // A run is stored as a script: the cluster's configuration and the timed actions, which replay deterministically. On
   // load, the playground opens the share link in the URL, or else the run that this tab saved (savedRun.ts), or else
   // the default cluster (scenarios.ts).
-  import { onMount } from 'svelte';
+  import { onMount, tick } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
   import { announce } from '../base/announce.ts';
   import { copyText } from '../base/clipboard.ts';
   import { LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
-  import { asActionTarget, LiveSession, runActions } from '../cluster/session.ts';
+  import { asActionTarget, LiveSession, type Playhead, runActions } from '../cluster/session.ts';
   import { decodeLink, ENGINE_VERSION, encodeLink, LinkError } from '../cluster/share.ts';
   import { fetchRun, parseRun, SCRIPT_TYPE, serializeRun, shortId, uploadRun } from '../cluster/short.ts';
   import InteractivePlayer from './InteractivePlayer.svelte';
   import { playgroundMessages } from './messages.ts';
-  import { loadRun, saveRun } from './savedRun.ts';
+  import { loadRun, type SavedRun, saveRun } from './savedRun.ts';
   import {
     emptyClusterScript,
     INITIAL_SCRIPT,
@@ -39,7 +39,7 @@
   const MAX_IDLE_NS = 60e9;
 
   let session = $state.raw<LiveSession | null>(null);
-  /** The message about a share link that is shown above the player, or ''. */
+  /** The message about the whole run, such as its share link, that is shown above the player, or ''. */
   let notice = $state('');
   let shortUrl = $state('');
   // `servers`, `clients` and `seed` are the inputs of the "New cluster" form.
@@ -50,12 +50,17 @@
   /** Whether `errorText` is about a download. The link or the saved run must then stay, so that a reload opens it. */
   let downloadFailed = false;
   let playing = $state(false);
-  /** The initial playhead in virtual nanoseconds, or undefined for the session's current time. */
-  let startTime = $state<number | undefined>(undefined);
+  /** The initial playhead, or undefined for the session's current time. */
+  let start = $state.raw<Playhead>();
   /** The index of the chosen preset in `scenarios`, or -1 for free play. */
   let scenario = $state(-1);
   /** The playhead, which is the virtual time on display, in nanoseconds. */
   let time = $state(0);
+  /** The number of records up to the playhead. */
+  let at = 0;
+  /** The last run with actions of the visitor that a scenario or a new cluster replaced. Undo returns to it. */
+  let replacedRun = $state.raw<SavedRun>();
+  let root: HTMLElement;
   /** Whether the default cluster is open and the visitor has not acted on it yet. The caption then shows a hint. */
   let untouched = $state(false);
 
@@ -63,7 +68,7 @@
 
   /**
    * Replaces the cluster with a new one that runs `script`, and reports whether that succeeded. The callback `prepare`
-   * runs before the cluster is shown, and returns the time at which playback starts.
+   * runs before the cluster is shown, and returns the time at which playback starts. By default, the script decides.
    */
   async function open(
     script: string,
@@ -71,7 +76,11 @@
   ): Promise<boolean> {
     try {
       const created = await LiveSession.create(script);
-      startTime = await prepare?.(created);
+      const startTime = await prepare?.(created);
+      start =
+        startTime === undefined
+          ? sharedPlayhead(created)
+          : { time: startTime, at: created.model.countAt(startTime) };
       session?.close();
       session = created;
       watchActions(created);
@@ -89,6 +98,13 @@
     }
   }
 
+  /** Returns the position at which a run was shared. A link can be edited, so the position is kept within the run. */
+  function sharedPlayhead({ initialScript: { playhead }, model }: LiveSession): Playhead | undefined {
+    if (!playhead) return undefined;
+    const time = Math.min(Math.max(playhead.time, model.start), model.end);
+    return { time, at: Math.min(Math.max(playhead.at, model.countAt(time - 1)), model.countAt(time)) };
+  }
+
   function clearNotice(): void {
     shortUrl = '';
     notice = '';
@@ -103,8 +119,25 @@
     if (location.hash) history.replaceState(null, '', location.pathname);
   }
 
+  /** Keeps the open run for Undo, if the visitor has acted on it. Call it before another run takes its place. */
+  function keepForUndo(): void {
+    if (session && session.userActions.length > 0) replacedRun = describeRun(session);
+  }
+
+  async function returnToReplacedRun(): Promise<void> {
+    dropLink();
+    const opened = await openSaved({ ...replacedRun!, playing: false });
+    if (!opened) return;
+    notice = m.runIsBack;
+
+    // The new player has a new Undo button, so the focus is lost.
+    await tick();
+    root.querySelector<HTMLElement>('.raftlab-player')?.focus({ preventScroll: true });
+  }
+
   /** Opens the preset with index i, or the default cluster if i is -1. */
   async function openPreset(i: number): Promise<void> {
+    keepForUndo();
     dropLink();
     playing = !prefersReducedMotion.current;
     scenario = i;
@@ -120,26 +153,44 @@
   }
 
   async function openEmpty(): Promise<void> {
+    keepForUndo();
     dropLink();
     playing = !prefersReducedMotion.current;
     scenario = -1;
     await open(emptyClusterScript(servers, clients, Math.max(0, Math.floor(seed || 0))));
   }
 
-  /** Saves the run in this tab's sessionStorage, and reports whether that succeeded. */
-  function save(): boolean {
-    if (!session) return false;
-
-    const frozenCount = session.actions.length - session.userActions.length;
-    const until = Math.min(time, (session.actions.at(-1)?.at ?? 0) + MAX_IDLE_NS);
-    return saveRun({
-      script: session.scriptUntil(until),
+  /** Returns everything that is needed to open the current run again. */
+  function describeRun(run: LiveSession): SavedRun {
+    const frozenCount = run.actions.length - run.userActions.length;
+    const until = Math.min(time, (run.actions.at(-1)?.at ?? 0) + MAX_IDLE_NS);
+    return {
+      script: run.scriptUntil(until),
       given: frozenCount,
       time: until,
       playing,
       scenario,
       untouched,
+      replaced: replacedRun,
+    };
+  }
+
+  /** Saves the run in this tab's sessionStorage, and reports whether that succeeded. */
+  function save(): boolean {
+    return session !== null && saveRun(describeRun(session));
+  }
+
+  /** Opens a saved run, and reports whether that succeeded. */
+  async function openSaved(saved: SavedRun): Promise<boolean> {
+    playing = saved.playing && !prefersReducedMotion.current;
+    scenario = saved.scenario;
+    replacedRun = saved.replaced;
+    const opened = await open(saved.script, async (created) => {
+      created.freezeActions(saved.given);
+      return Math.ceil(saved.time) < created.model.end ? saved.time : undefined;
     });
+    untouched = saved.untouched;
+    return opened;
   }
 
   /** Opens the run that this tab saved. Returns false if there is none, or if it is damaged. */
@@ -147,14 +198,8 @@
     const saved = loadRun();
     if (!saved) return false;
 
-    playing = saved.playing && !prefersReducedMotion.current;
-    scenario = saved.scenario;
-    const opened = await open(saved.script, async (created) => {
-      created.freezeActions(saved.given);
-      return Math.ceil(saved.time) < created.model.end ? saved.time : undefined;
-    });
+    const opened = await openSaved(saved);
     if (!opened && downloadFailed) return true;
-    untouched = saved.untouched;
     // Show no error for a saved run that fails to open, because the caller opens the default cluster instead.
     errorText = '';
     return opened;
@@ -180,7 +225,7 @@
    */
   async function share(): Promise<void> {
     if (!session) return;
-    const upload = session.hashAndScript().then(async (run) => {
+    const upload = session.hashAndScript({ time, at }).then(async (run) => {
       const shared = { engine: ENGINE_VERSION, ...run };
       // The address bar always gets the long link, which contains the whole script and never expires.
       history.replaceState(null, '', `#${await encodeLink(shared)}`);
@@ -283,7 +328,7 @@
   <button type="button" onclick={share}>{m.share}</button>
 {/snippet}
 
-<div class="playground">
+<div class="playground" bind:this={root}>
   {#if notice}
     <p class="notice">
       {notice}{#if shortUrl}
@@ -300,11 +345,16 @@
         {session}
         {lang}
         bind:playing
-        {startTime}
+        startTime={start?.time}
+        startRecord={start?.at}
         speaksEvents
         {leadingTools}
         {menuItems}
-        onplayhead={(_, t) => (time = t)}
+        onplayhead={(records, t) => {
+          at = records;
+          time = t;
+        }}
+        onundorun={replacedRun && returnToReplacedRun}
         customCaption={untouched && time >= INITIAL_SCRIPT_END ? instruction : undefined}
       />
     {/key}
@@ -415,13 +465,14 @@
     .playground :global(.raftlab-player .dock.with-news > :is(.transport, .time)) {
       display: flex;
     }
-    /* The scenario list shrinks to make room when the "Heal all links" button appears. */
+    /* The scenario list shrinks a little to make room when the "Heal" button appears. */
     .playground label.scenario {
       flex: 0 1 8rem;
       min-inline-size: 0;
     }
-    .scenario select {
+    .playground label.scenario select {
       inline-size: 100%;
+      padding-inline: 0.2rem 0;
     }
   }
 </style>

@@ -15,6 +15,17 @@ export interface SavedRun {
   scenario: number;
   /** Whether this is the default cluster and the visitor has not acted on it yet. */
   untouched: boolean;
+  /** The visitor's run that this one replaced, to which Undo returns. */
+  replaced?: SavedRun | undefined;
+}
+
+function isComplete(run: SavedRun): boolean {
+  return (
+    typeof run.script === 'string' &&
+    [run.given, run.time, run.scenario].every(Number.isFinite) &&
+    [run.playing, run.untouched].every((flag) => typeof flag === 'boolean') &&
+    (run.replaced === undefined || isComplete(run.replaced))
+  );
 }
 
 /** Saves the run. Returns false if the storage is full or blocked. */
@@ -31,11 +42,7 @@ export function saveRun(run: SavedRun): boolean {
 export function loadRun(): SavedRun | null {
   try {
     const run = JSON.parse(sessionStorage.getItem(KEY) ?? '{}') as SavedRun;
-    const complete =
-      typeof run.script === 'string' &&
-      [run.given, run.time, run.scenario].every(Number.isFinite) &&
-      [run.playing, run.untouched].every((flag) => typeof flag === 'boolean');
-    return complete ? run : null;
+    return isComplete(run) ? run : null;
   } catch {
     return null;
   }

@@ -44,9 +44,12 @@ export interface PresetScenario {
   actions: { at: number; line: string }[];
 }
 
-/** Returns the script of a cluster without any actions. PreVote is off, because it is not in the Raft paper. */
+/**
+ * Returns the script of a cluster without any actions. PreVote and CheckQuorum are off, because they are not in the
+ * Raft paper. With CheckQuorum, a leader that is cut off would step down instead of accepting writes.
+ */
 export const emptyClusterScript = (servers: number, clients: number, seed: number): string =>
-  `raftlab-cluster 1\nkind raft\nfromZero\nservers ${servers}\nclients ${clients}\nseed ${seed}\nset preVote false\n`;
+  `raftlab-cluster 1\nkind raft\nfromZero\nservers ${servers}\nclients ${clients}\nseed ${seed}\nset preVote false\nset checkQuorum false\n`;
 
 /** The virtual time in nanoseconds at which INITIAL_SCRIPT ends and the visitor takes over. */
 export const INITIAL_SCRIPT_END = 500e6;

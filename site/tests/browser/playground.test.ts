@@ -3,8 +3,8 @@
 //
 // Most tests start with five servers and one client. Nodes 0 to 4 are displayed as S1 to S5, and node 5 is client C1.
 import assert from 'node:assert/strict';
-import { after, afterEach, before, beforeEach, test } from 'node:test';
-import type { Page } from 'playwright-core';
+import { after, afterEach, before, beforeEach, type TestContext, test } from 'node:test';
+import type { Locator, Page } from 'playwright-core';
 import { decodeLink, ENGINE_VERSION, encodeLink } from '../../src/cluster/share.ts';
 import { runNative } from '../unit/engine.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
@@ -573,4 +573,102 @@ test('the first cluster replaces a damaged saved run', async () => {
     assert.deepEqual(wrong, []);
     await tab.close();
   }
+});
+
+/** Opens the default cluster in a new tab, paused. */
+async function openDefault(t: TestContext, path = 'playground/'): Promise<Page> {
+  const { page: tab, errors: wrong } = await site.open('code/');
+  t.after(async () => {
+    await tab.close();
+    assert.deepEqual(wrong, []);
+  });
+  await tab.emulateMedia({ reducedMotion: 'reduce' });
+  await tab.goto(site.url + path);
+  await tab.waitForSelector('.instruction');
+  return tab;
+}
+
+const button = (tab: Page, name: string): Locator => tab.getByRole('button', { name, exact: true });
+
+test('a refusal is a Chinese sentence, and a button that can’t work is disabled and says why', async (t) => {
+  const tab = await openDefault(t, 'zh/playground/');
+  const refusal = (text: string): Promise<void> => tab.locator('.said.refused', { hasText: text }).waitFor();
+  const pressDisabled = (name: string): Promise<void> =>
+    tab.getByRole('button', { name, exact: true, disabled: true }).press('Enter');
+
+  await tab.click('[data-name=S1]');
+  await button(tab, '更多操作').click();
+  await button(tab, '提议').click();
+  await refusal('S1 不是领导者');
+  await tab.getByLabel('次').fill('-1');
+  await pressDisabled('提议');
+  await refusal('次数必须是');
+
+  await button(tab, '隔离').click();
+  await button(tab, '隔离').waitFor({ state: 'detached' });
+  await pressDisabled('切断发出方向');
+  await refusal('链路本来就是这样');
+
+  await tab.press('[data-name=C1]', 'Enter');
+  await tab.getByLabel('键', { exact: true }).fill('');
+  await pressDisabled('put');
+  await refusal('键不能为空');
+  await tab.getByLabel('键', { exact: true }).fill('x');
+  await button(tab, 'put').click();
+  await pressDisabled('get');
+  await refusal('还在等待');
+});
+
+test('a link opens the picture that was shared', async (t) => {
+  const tab = await openDefault(t);
+  const picture = (): Promise<string[]> =>
+    tab.locator('.clock, .caption, .node').evaluateAll((all) => all.map((e) => e.ariaLabel ?? e.textContent));
+  async function assertLinkShowsPicture(): Promise<void> {
+    const shared = await picture();
+    await button(tab, 'Copy link').click();
+    await tab.waitForSelector('.notice');
+    await openLink(tab, new URL(tab.url()).hash);
+    await tab.waitForSelector('.notice:has-text("replays exactly")');
+    assert.deepEqual(await picture(), shared);
+  }
+
+  // The search for the next event simulates beyond it, and the event is not the last one of its instant.
+  await selectServer(tab, 0);
+  await button(tab, 'Crash').click();
+  await tab.waitForSelector('.down');
+  await jumpToEvent(tab, 'campaign');
+  await assertLinkShowsPicture();
+
+  // A scenario opens before its first action, but is simulated to its end.
+  await tab.getByLabel('Scenario').selectOption({ label: 'Figure 8 of the paper' });
+  await tab.waitForSelector('.down', { state: 'detached' });
+  await assertLinkShowsPicture();
+});
+
+test('Undo returns from a scenario to the visitor’s run, even after a reload', async (t) => {
+  const tab = await openDefault(t);
+  await selectServer(tab, 3);
+  await button(tab, 'Crash').click();
+  await tab.waitForSelector('.down[data-name=S3]');
+  await tab.getByLabel('Scenario').selectOption({ label: 'Split vote' });
+  await tab.waitForSelector('.down[data-name=S3]', { state: 'detached' });
+
+  await tab.reload();
+  await tab.getByRole('button', { name: 'Undo' }).click();
+  await tab.waitForSelector('.down[data-name=S3]');
+  assert.equal(await tab.getByLabel('Scenario').inputValue(), '-1');
+  await tab.getByRole('button', { name: 'Undo' }).click();
+  await tab.waitForSelector('[data-name=S3]:not(.down)');
+  await tab.getByRole('button', { name: 'Undo', disabled: true }).waitFor();
+});
+
+test('on a phone, the list of scenarios stays readable next to “Heal all links”', async (t) => {
+  const tab = await openDefault(t);
+  await tab.setViewportSize(PHONE);
+  await selectServer(tab, 0);
+  await button(tab, 'Cut off').click();
+  await button(tab, 'Heal all links').waitFor();
+  const { width } = (await tab.getByLabel('Scenario').boundingBox())!;
+  assert.ok(width >= 90, `${width} pixels`);
+  assert.equal(await findOverflow(tab), '');
 });

@@ -177,3 +177,14 @@ func TestANewLinkWorksAtOnce(t *testing.T) {
 		t.Errorf("GET %s: %d %s", made.Link, w.Code, w.Body)
 	}
 }
+
+// A short link must open at the same position as a long link.
+func TestStoredRunKeepsItsPlayhead(t *testing.T) {
+	run, err := share.Decode(share.ScriptType, []byte(goodRun))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := string(run.Body); got != goodRun {
+		t.Errorf("the stored run is\n%s\nwant\n%s", got, goodRun)
+	}
+}
