@@ -1,5 +1,6 @@
 // An Astro content loader that renders the handouts and the guides when the site is built.
 import type { Loader } from 'astro/loaders';
+import { adjustCopyButtons } from './copyButtons.ts';
 import { DOCUMENTS, hasRepositoryFile, readRepositoryFile, resolveLinks } from './documents.ts';
 
 /** Matches a guide's link to its translation. The website has that link in its header. */
@@ -28,7 +29,7 @@ export function manualLoader(): Loader {
             textLang,
             title: title.replaceAll('`', ''),
             // A wide table scrolls sideways, so the keyboard must be able to reach it.
-            html: html.replaceAll('<table>', '<table tabindex="0">'),
+            html: adjustCopyButtons(html, lang).replaceAll('<table>', '<table tabindex="0">'),
             headings: metadata?.headings ?? [],
           };
           const id = `${lang}/${name}`;

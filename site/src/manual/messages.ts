@@ -14,6 +14,8 @@ const en = {
   others: 'The guides for lab authors and contributors are in the repository.',
   openLab: 'Do this lab in the browser',
   contents: 'On this page',
+  copy: 'Copy to clipboard',
+  copied: 'Copied!',
   inEnglish: ' (English)',
   untranslated: 'This page is available only in English.',
 };
@@ -31,6 +33,8 @@ const zh: typeof en = {
   others: '写给实验作者和贡献者的指南在代码仓库里。',
   openLab: '在浏览器里做这个实验',
   contents: '本页内容',
+  copy: '复制到剪贴板',
+  copied: '已复制！',
   inEnglish: '（英文）',
   untranslated: '本页只有英文版。',
 };

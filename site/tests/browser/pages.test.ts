@@ -137,3 +137,16 @@ test('a search finds the guides for teachers', async () => {
     await page.close();
   }
 });
+
+test('the manual’s Copy button copies only the commands of a terminal session', async (t) => {
+  const reader = await openSite({
+    serviceWorkers: 'block',
+    permissions: ['clipboard-read', 'clipboard-write'],
+  });
+  t.after(() => reader.close());
+  const { page } = await reader.open('zh/manual/getting-started/');
+  const block = page.locator('.expressive-code', { hasText: '$ cd mylab' });
+  await block.getByRole('button', { name: '复制到剪贴板' }).click();
+  await block.getByText('已复制！').waitFor();
+  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), 'cd mylab\ngrade election/initial');
+});
