@@ -35,6 +35,7 @@
   const m = $derived(articleMessages(lang));
   const hasSwitch = $derived(figure.setting !== undefined);
   let showsVariant = $state(false);
+  const anchor = $derived(`#${showsVariant ? ruleOffAnchor(text.id) : text.id}`);
   const telling = $derived(showsVariant ? figure.variant : figure.original);
   const sentences = $derived(sentencesOf(text, showsVariant));
   /** The picture that replaces the stage if the simulator can't run, for example without WebAssembly. */
@@ -142,6 +143,16 @@
     if (!isVisible) running = false;
   });
 
+  /** Whether the reader has used the switch, which puts this figure into the page's address. */
+  let hasSetAddress = false;
+  // Once the reader has moved on, that address would make the browser's Back button return to this figure.
+  $effect(() => {
+    if (isVisible || !hasSetAddress) return;
+    hasSetAddress = false;
+    if (location.hash === anchor)
+      history.replaceState(history.state, '', location.pathname + location.search);
+  });
+
   $effect(() => {
     if (!story.ready || story.interrupted || !mayPlay || mode === 'paused') return story.pause();
     if (!atSentenceEnd) return untrack(() => story.play());
@@ -192,8 +203,10 @@
     }
 
     // The address follows the switch, so that the reader can share it, and a link to it works a second time.
-    if (hasSwitch)
-      history.replaceState(history.state, '', `#${showsVariant ? ruleOffAnchor(text.id) : text.id}`);
+    if (hasSwitch) {
+      history.replaceState(history.state, '', anchor);
+      hasSetAddress = true;
+    }
   }
 
   /** Turns the rule off if the page's address asks for that. It starts where the two stories part. */

@@ -322,3 +322,34 @@ test('the stills show what the live figures show', async () => {
     `run \`make pictures\`, because stills are stale:\n${differences.join('\n')}`,
   );
 });
+
+test('a phone’s first screen has the title and the whole first figure, which plays', async (t) => {
+  const phone = await openSite({ serviceWorkers: 'block', viewport: { width: 390, height: 720 } });
+  t.after(() => phone.close());
+  for (const path of [ARTICLE, `zh/${ARTICLE}`]) {
+    const { page } = await phone.open(path);
+    await page.waitForSelector('figure[data-playing]');
+    for (const part of ['.headline', 'figure'])
+      assert.equal(await hiddenPixels(page.locator(`article ${part}`).first()), 0, `${path}: ${part}`);
+    // The section's box lies over the introduction, whose text must stay selectable.
+    await page.locator('.opening > .words p').first().click({ trial: true });
+    await page.evaluate(() => localStorage.clear());
+    await page.close();
+  }
+});
+
+test('Back returns to the reader’s place, and not to a switch that they used earlier', async () => {
+  const { page } = await site.open(ARTICLE);
+  await (await showFigure(page, 'one-vote')).getByRole('switch').click();
+  const link = page.locator('#summary a[href="#figure-8-off"]');
+  await link.scrollIntoViewIfNeeded();
+  await page.waitForFunction(() => location.hash === '');
+
+  await link.click();
+  await page.locator('#figure-8').getByRole('switch', { checked: false }).waitFor();
+  await page.goBack();
+  await page.waitForFunction(
+    (e) => Math.abs(e!.getBoundingClientRect().top) < innerHeight,
+    await link.elementHandle(),
+  );
+});
