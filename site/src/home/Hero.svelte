@@ -102,7 +102,18 @@
 </script>
 
 <figure bind:this={figure} aria-label={m.cluster} data-live={session ? '' : undefined}>
-  <HeroCluster {lang} {frame} onpress={session && press} />
+  {#if session}
+    <button
+      type="button"
+      aria-label={playerMessages(lang)[playing ? 'pause' : 'play']}
+      onclick={() => (playing = !playing)}
+    >
+      <svg viewBox="0 0 12 12" aria-hidden="true">
+        <path d={playing ? 'M2 1h3v10H2zM7 1h3v10H7z' : 'M2 1l9 5-9 5z'} />
+      </svg>
+    </button>
+  {/if}
+  <div class="cluster"><HeroCluster {lang} {frame} onpress={session && press} /></div>
   <figcaption>
     <!-- The caption speaks only after a press on a server. As a live region, it adds no script to the home page. -->
     <p class="caption" aria-live={hasInteracted ? 'polite' : 'off'}>{captionOf(m, frame)}</p>
@@ -110,15 +121,6 @@
       {#if failure}
         <span role="alert">{failure}</span>
       {:else if session}
-        <button
-          type="button"
-          aria-label={playerMessages(lang)[playing ? 'pause' : 'play']}
-          onclick={() => (playing = !playing)}
-        >
-          <svg viewBox="0 0 12 12" aria-hidden="true">
-            <path d={playing ? 'M2 1h3v10H2zM7 1h3v10H7z' : 'M2 1l9 5-9 5z'} />
-          </svg>
-        </button>
         {m.hint}
       {/if}
     </p>
@@ -130,6 +132,14 @@
   p {
     text-align: center;
   }
+  figure {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+  }
+  .cluster,
+  button {
+    grid-area: 1 / 1;
+  }
   .caption {
     font-size: clamp(0.8rem, 3.9vw, 1.15rem);
     font-weight: 650;
@@ -139,19 +149,23 @@
     align-items: center;
     justify-content: center;
     min-block-size: 44px;
-    padding-inline-end: 1rem;
     color: var(--quiet);
     font-size: clamp(0.75rem, 3.6vw, var(--s2));
   }
+  /* A phone often shows only a part of the cluster. The button stays in view for as long as anything moves. */
   button {
-    flex: none;
+    position: sticky;
+    z-index: 1;
+    inset-block-start: var(--sl-nav-height);
+    place-self: start end;
     display: grid;
     place-items: center;
     inline-size: 44px;
     block-size: 44px;
-    color: inherit;
-    background: none;
-    border: 0;
+    color: var(--quiet);
+    background: var(--plate);
+    border: 1px solid var(--line);
+    border-radius: 50%;
     cursor: pointer;
   }
   button:hover {

@@ -117,6 +117,19 @@ test('the visitor crashes the leader, and restarts it with the keyboard', async 
   assert.deepEqual(errors, []);
 });
 
+test('on a phone, Pause is in view whenever a server is', async () => {
+  const { page } = await openEmpty(site);
+  await page.setViewportSize({ width: 390, height: 720 });
+  await page.goto(site.url);
+  const pause = page.getByRole('button', { name: 'Pause' });
+  for (const y of [0, 650]) {
+    await page.evaluate((top) => scrollTo(0, top), y);
+    const box = (await pause.boundingBox())!;
+    assert.ok(box.y >= 50 && box.y + box.height <= 720, `scrolled by ${y}: ${JSON.stringify(box)}`);
+  }
+  await page.close();
+});
+
 test('the cluster plays by itself, and its picture stays without WebAssembly', async () => {
   const { page } = await site.open('');
   await page.getByText('4 of 5 servers are enough').waitFor();
