@@ -75,11 +75,6 @@
     announce(following.innerText);
   }
 
-  function predict(sentence: number, choice: number): void {
-    story!.predictions[sentence] = choice;
-    story!.playSentence(sentence);
-  }
-
   // The buttons for the next two functions disappear when pressed. So that the keyboard focus isn't lost, both
   // functions first move it to the container.
   function resume(): void {
@@ -113,7 +108,7 @@
             {chosen}
             seed="{name}-{i}"
             revealed={i < (chosen === undefined ? revealedCount : playedCount)}
-            onchoose={(choice) => predict(i, choice)}
+            onchoose={(choice) => lessonState.recordStoryPrediction(i, choice)}
           />
         {/if}
         <button

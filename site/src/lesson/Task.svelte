@@ -72,8 +72,10 @@
   );
   const explanation = $derived(mistake ? explainMistake(mistake, subgoals[completed]!, lang) : '');
 
+  /** Whether the learner made the prediction here, rather than before a reload. */
+  let hasJustPredicted = $state(false);
   /** Whether the learner has begun the task. It is silent until then. */
-  const isRunning = $derived(active && (lessonState.started || predictedChoice !== undefined));
+  const isRunning = $derived(active && (lessonState.started || hasJustPredicted));
   /** What a screen reader says as the task advances. The focus moves to the cluster, past the visible instructions. */
   const announcement = $derived.by(() => {
     if (!isRunning || !unlocked || lessonState.narrating) return '';
@@ -97,6 +99,7 @@
 
   /** Records the learner's prediction, which reveals the checklist. The task gets taller, so scroll it into view. */
   async function choose(choice: number): Promise<void> {
+    hasJustPredicted = true;
     lessonState.recordPrediction(task, choice);
     await tick();
     box.scrollIntoView({ block: 'nearest' });
@@ -270,8 +273,9 @@
     <p class="quiet">{m.solving}</p>
   {/if}
   {#if active && lessonState.solutionError}
-    <p>{m.solutionFailed(lessonState.solutionError)}</p>
-    <Announce text={m.solutionFailed(lessonState.solutionError)} />
+    {@const text = m.solutionFailed(playgroundText.refusals[lessonState.solutionError])}
+    <p>{text}</p>
+    <Announce {text} />
   {/if}
 </section>
 

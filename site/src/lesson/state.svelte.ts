@@ -20,13 +20,14 @@
 // Times are virtual and in ns, except that the actions in lesson.json use ms.
 
 import { tick, untrack } from 'svelte';
-import { ActionError, NoWasmError } from '../cluster/api.ts';
+import { ActionError, type ClusterRefusal, NoWasmError } from '../cluster/api.ts';
 import type { ActionTarget, LiveSession, runActions } from '../cluster/session.ts';
 import { countCompletedActions, targetNodeOf } from '../playground/suggestedAction.ts';
 import { type Solution, scoreLearnerSolution } from './challengeScore.ts';
 import { GoalChecker, type Mistake } from './goals.ts';
 import { initialPageScenario, initialTaskScenario } from './initialScenario.ts';
 import type { Page } from './pages.ts';
+import { loadChoices, saveChoices } from './savedChoices.ts';
 import {
   type Lesson,
   parseTimedAction,
@@ -131,8 +132,8 @@ class LessonState {
   playing = $state(false);
   /** The reason why the cluster failed to start: 'no-wasm' or an error message. It is '' if nothing failed. */
   clusterError = $state('');
-  /** The error that stopped "Show me", or ''. */
-  solutionError = $state('');
+  /** The reason why the cluster refused an action of "Show me", or ''. */
+  solutionError = $state<ClusterRefusal | ''>('');
 
   private goal: GoalChecker | null = null;
   /** The number of records that were passed to the goal checker. */
@@ -165,6 +166,7 @@ class LessonState {
   open(name: string, lesson: Lesson): void {
     this.name = name;
     this.lesson = lesson;
+    this.predictions = new Map(Object.entries(loadChoices(name)));
     if (this.currentPage) void this.openPage(this.currentPage.page, this.currentPage.atTask);
   }
 
@@ -230,7 +232,18 @@ class LessonState {
     const lesson = this.lesson!;
     const { narrated, script, tasks } = this.currentPage!.page;
     if (!narrated || (task && task.id !== tasks[0])) return null;
-    return new StoryPlayer(script, lesson.scripts![script]!.story!, storyStartMs(lesson, script));
+
+    const story = new StoryPlayer(script, lesson.scripts![script]!.story!, storyStartMs(lesson, script));
+    story.predictions = loadChoices(`${this.name}/${script}`);
+    return story;
+  }
+
+  /** Stores the learner's prediction for a sentence of the open story, and plays the sentence. */
+  recordStoryPrediction(sentence: number, choice: number): void {
+    const story = this.story!;
+    story.predictions[sentence] = choice;
+    saveChoices(`${this.name}/${story.name}`, story.predictions);
+    story.playSentence(sentence);
   }
 
   private setStory(story: StoryPlayer | null): void {
@@ -337,6 +350,7 @@ class LessonState {
   /** Stores the learner's prediction for a task, and starts the task. */
   recordPrediction(task: Task, choice: number): void {
     this.predictions = new Map([...this.predictions, [task.id, choice]]);
+    saveChoices(this.name, Object.fromEntries(this.predictions));
     this.leaveStory();
     if (this.task?.id === task.id && this.session) this.start();
     else void this.restartTask(task, false);
@@ -686,7 +700,7 @@ class LessonState {
       this.playing = false;
     } catch (e) {
       if (e !== SOLUTION_CANCELED && !(e instanceof ActionError)) throw e;
-      if (e instanceof ActionError && session === this.session) this.solutionError = e.message;
+      if (e instanceof ActionError && session === this.session) this.solutionError = e.reason;
     } finally {
       session.timeLimit = Infinity;
       if (session === this.session) this.showingSolution = false;

@@ -9,6 +9,7 @@
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import { type QuizScore, today } from '../lesson/progress.ts';
   import StorageWarning from '../lesson/StorageWarning.svelte';
+  import { type Choices, loadChoices, saveChoices } from '../lesson/savedChoices.ts';
   import type { Question } from '../lesson/scenarios.ts';
   import { shuffledIndexes } from '../lesson/shuffle.ts';
   import { storedProgress } from '../lesson/storedProgress.svelte.ts';
@@ -30,7 +31,7 @@
   /** Whether the form is showing, rather than the results. */
   let answering = $state(false);
   /** The index of the selected choice by question ID. -1 means "I don't know". */
-  let picked = $state<Record<string, number>>({});
+  let picked = $state<Choices>({});
   const quiz = $derived(storedProgress.progressData.quiz);
   /** Whether the next score counts as the quiz before the lessons or as the quiz after them. */
   const phase = $derived(quiz.before ? 'after' : 'before');
@@ -38,9 +39,15 @@
   onMount(() => {
     const stopWatching = storedProgress.watchProgress();
     ready = true;
-    answering = !quiz.before;
+    picked = loadChoices(`quiz/${phase}`);
+    answering = !quiz.before || Object.keys(picked).length > 0;
     return stopWatching;
   });
+
+  function pick(id: string, choice: number): void {
+    picked[id] = choice;
+    saveChoices(`quiz/${phase}`, picked);
+  }
 
   /** The heading of the form, or the score. */
   let start = $state<HTMLElement>();
@@ -63,6 +70,7 @@
     }
 
     const right = questions.filter((q) => q.choices[picked[q.id] ?? -1]?.correct).map((q) => q.id);
+    saveChoices(`quiz/${phase}`, {});
     storedProgress.mergeProgress({
       quiz: { [phase]: { day: today(), right, of: questions.length } satisfies QuizScore },
     });
@@ -88,7 +96,13 @@
               <legend>{n + 1}. {@html renderInlineMarkdown(q.prompt[lang])}</legend>
               {#each [...shuffledIndexes(q.choices.length, q.id), -1] as i (i)}
                 <label>
-                  <input type="radio" name={q.id} value={i} bind:group={picked[q.id]}>
+                  <input
+                    type="radio"
+                    name={q.id}
+                    value={i}
+                    checked={picked[q.id] === i}
+                    onchange={() => pick(q.id, i)}
+                  >
                   {#if i < 0}
                     {m.unsure}
                   {:else}

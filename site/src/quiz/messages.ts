@@ -13,7 +13,9 @@ const en = {
   unanswered: (open: number, of: number) =>
     `You have not answered ${open} of the ${of} questions. Unanswered questions count as wrong. Save this result anyway?`,
   first: (right: number, of: number) =>
-    `You know ${right} of ${of} answers already. The lessons explain the others. Come back after the last lesson.`,
+    right === of
+      ? `You know all ${of} answers already. The lessons let you try them on a running cluster.`
+      : `You know ${right} of ${of} answers already. The lessons explain the others. Come back after the last lesson.`,
   begin: 'Begin the first lesson',
   write: 'Write your own Raft',
   again: 'Answer the questions again',
@@ -39,7 +41,9 @@ const zh: QuizMessages = {
   finish: '完成',
   unanswered: (open, of) => `${of} 个问题中还有 ${open} 个没有回答，它们会算作答错。仍然保存这次结果吗？`,
   first: (right, of) =>
-    `${of} 个问题中，你已经知道 ${right} 个的答案。其余的会在课程里讲到。学完最后一课，请再回来。`,
+    right === of
+      ? `${of} 个问题你全都答对了。你可以在课程里用运行中的集群亲手验证它们。`
+      : `${of} 个问题中，你已经知道 ${right} 个的答案。其余的会在课程里讲到。学完最后一课，请再回来。`,
   begin: '开始第一课',
   write: '写你自己的 Raft',
   again: '再答一次',

@@ -71,6 +71,20 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
   assert.deepEqual(errors, []);
 });
 
+test('a reload keeps a prediction, and its task can still be solved', async () => {
+  const { page, errors } = await openEmpty(site);
+  await page.evaluate(() => localStorage.clear());
+  await page.goto(`${site.url}lessons/00-crash-the-leader/`);
+  await page.locator('.lesson-scene.open .choice', { hasText: 'choose another' }).click();
+
+  await page.reload();
+  await page.locator('.lesson-scene.open .expected', { hasText: 'choose another' }).waitFor();
+  await page.click('.node.leader');
+  await page.getByRole('button', { name: 'Crash', exact: true }).click();
+  await page.waitForSelector('.won');
+  assert.deepEqual(errors, []);
+});
+
 test('the next page goes on with the learner’s run, and a challenge counts what it asks for', async () => {
   const { page, errors } = await openEmpty(site);
   await page.evaluate(() => localStorage.clear());

@@ -53,6 +53,8 @@ test('a learner takes the quiz twice, and the file with the progress has both re
   await page.getByRole('button', { name: 'Answer the questions again' }).click();
   for (const q of quiz)
     await page.getByLabel(q.choices.find((c) => c.correct)!.text.en, { exact: true }).check();
+  // A reload keeps the unfinished answers.
+  await page.reload();
   await page.getByRole('button', { name: 'Finish' }).click();
   await page.getByText('Before: 0 of 12. After: 12 of 12.').waitFor();
 
