@@ -87,7 +87,9 @@ test('the example quotes its mistake and opens at the broken rule, without the c
 test('the still picture needs no script, and is the first frame of the live cluster', async () => {
   const look = async (page: Page) => {
     await page.evaluate(() => document.fonts.ready);
-    return [await page.locator('.hero').boundingBox(), await page.locator('.ring').screenshot()];
+    // Only the live cluster has the button Play, which lies over a corner of the picture.
+    const style = '.hero figure > button { visibility: hidden }';
+    return [await page.locator('.hero').boundingBox(), await page.locator('.ring').screenshot({ style })];
   };
 
   const page = await openWithStorage({});
