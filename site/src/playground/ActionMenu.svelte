@@ -281,7 +281,9 @@
     {/if}
     {#if pendingOperation}
       <span class="hint"
-        >{m.waits(`${pendingOperation.name} ${formatBytes(pendingOperation.argument)}`)}</span
+        >{m.waits(
+          `${m.operations[pendingOperation.name] ?? pendingOperation.name} ${formatBytes(pendingOperation.argument)}`,
+        )}</span
       >
     {/if}
   {:else if minimalControls}

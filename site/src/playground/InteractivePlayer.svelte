@@ -164,10 +164,13 @@
   });
   $effect(() => onplayhead?.(at, time));
 
-  /** The time for which a refusal stays while the cluster runs on. After that, its reason may no longer be true. */
-  const REFUSAL_MS = 8000;
+  /** The real time for which a refusal stays once the playhead has moved on. Its reason may no longer be true then. */
+  const REFUSAL_MS = 6000;
+  /** The playhead at which statusText appeared. */
+  let statusTime = $state(0);
+  const isStatusOld = $derived(time !== statusTime);
   $effect(() => {
-    if (!refused || !statusText || !playing) return;
+    if (!refused || !isStatusOld) return;
     const timer = setTimeout(clearStatus, REFUSAL_MS);
     return () => clearTimeout(timer);
   });
@@ -204,6 +207,7 @@
 
   function showStatus(text: string, isRefusal = false): void {
     statusText = text;
+    statusTime = time;
     refused = isRefusal;
     announce(text + missingStop(playerMessages(lang), text));
   }

@@ -169,12 +169,24 @@ test('a click on a timeline event moves the player to its time', async () => {
     .getByRole('button')
     .click();
   await place(':not(.down)').waitFor();
+
+  // The caption is the event's own sentence. A phone scrolls to it, and to the buttons below it.
+  await page.setViewportSize({ width: 390, height: 720 });
+  const vote = page.locator('.chain li', { hasText: /votedFor|role/ }).first();
+  assert.doesNotMatch(await vote.innerText(), /votedFor -1|role \d/);
+  await vote.getByRole('button').click();
+  await vote.locator('[aria-current=step]').waitFor();
+  assert.ok((await vote.innerText()).includes(await page.innerText('.caption')));
+  for (const part of ['.caption', '.play']) {
+    const box = (await page.locator(part).boundingBox())!;
+    assert.ok(box.y >= 0 && box.y + box.height <= 720, `${part}: ${JSON.stringify(box)}`);
+  }
   assert.deepEqual(errors, []);
   await page.close();
 });
 
 test('the report of a stall shows its key’s history without scrolling, and blames no waiting code', async () => {
-  views.writeService('handler-never-woken', 'kv', 'faults/old_leader');
+  const failure = views.writeService('handler-never-woken', 'kv', 'faults/old_leader');
   const { page, errors } = await views.open('handler-never-woken');
   const activity = (await page.locator('.activity').allTextContents()).join('\n');
   assert.match(activity, /What S\d does[\s\S]*kv\.rf\.Start[\s\S]*<-w\.ch/);
@@ -183,6 +195,14 @@ test('the report of a stall shows its key’s history without scrolling, and bla
   assert.ok(box!.y < page.viewportSize()!.height);
   assert.equal(await page.locator('.cause .quoted').count(), 0, 'the code that only waits is not a cause');
   assert.doesNotMatch(await page.innerText('[role=tabpanel]'), /dump/);
+
+  // The trace goes on after the failure, but the banner, the clock and the report name one time.
+  const banner = page.locator('.over .broken button');
+  await banner.click();
+  const clock = Number.parseFloat(await page.innerText('.clock'));
+  const [, bannerMs] = /at (\d+) ms/.exec(await banner.innerText())!;
+  for (const time of [Number(bannerMs), failure.time / 1e6])
+    assert.ok(Math.abs(time - clock) < 1, `${time}, ${clock}`);
 
   await page.setViewportSize(PHONE);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0);
