@@ -134,14 +134,17 @@ test('the variables show what was not saved, and lead to the events that set the
   await page.press('.raftlab-player', 'End');
   await page.click('[data-view=logs]');
   const row = page.locator('.servers tr', { has: page.getByRole('rowheader', { name: 'votedFor' }) });
-  const cell = row.locator('td').filter({ hasText: 'disk: -1' });
+  const cell = row.locator('td').filter({ hasText: 'disk: nobody' });
   const broken = await page.innerText('.dock');
   await cell.getByRole('button').click();
   await page.waitForFunction(
     (now) => document.querySelector<HTMLElement>('.dock')!.innerText !== now,
     broken,
   );
-  assert.match((await row.locator('td.changed').innerText()).replaceAll(/\s+/g, ' '), /^-1 \d disk: -1$/);
+  assert.match(
+    (await row.locator('td.changed').innerText()).replaceAll(/\s+/g, ' '),
+    /^nobody \d disk: nobody$/,
+  );
   assert.deepEqual(errors, []);
   await page.close();
 });
