@@ -75,6 +75,22 @@ test('a correct part 1 elects a leader, and another one after a crash', async ()
   assert.notEqual(await leader().getAttribute('data-node'), first);
 });
 
+test('the notice of an action tells what the learner’s servers did', async () => {
+  await replaceCode(page, PART_1);
+  await stepTo(page, /leader/);
+  const follower = page.locator('.node:not(.leader)').first();
+  const name = await follower.getAttribute('data-name');
+  for (const [action, notice] of [
+    ['Propose a', `${name} refuses`],
+    ['Cut off', `Done: Cut off ${name}`],
+    ['Heal its links', `Done: Heal ${name}`],
+  ] as const) {
+    await page.click(`.node[data-name=${name}]`);
+    await button(action).click();
+    await page.locator('.said', { hasText: notice }).waitFor();
+  }
+});
+
 test('the run of the previous edit doesn’t play if it appears while the tests need the CPU', async () => {
   // Hold back the start of the cluster's next run, and all runs of tests.
   const held = await page.evaluateHandle(() => {
