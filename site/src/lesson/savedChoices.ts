@@ -1,5 +1,5 @@
-// Keeps the answers that are not progress yet, such as a prediction or a half-finished quiz, across a reload or a change
-// of language. They belong to one browser tab, so a later visit asks again.
+// Keeps the answers that are not progress yet, such as a prediction or a half-finished quiz, across a reload or a
+// change of language. They belong to one browser tab, so a later visit asks again.
 import { readSetting, writeSetting } from '../base/settings.ts';
 
 /** The index of the learner's choice, by the ID of its question. */

@@ -65,7 +65,7 @@ export function findStateRefusal(line: string, node: number, state: ClusterState
 
 const LINK_VERBS = ['cut', 'heal', 'healAll', 'partition'];
 
-/** Returns the notice about actions that the cluster performed. The second parameter is the result of LiveSession.act. */
+/** Returns the notice about actions that the cluster performed. It takes the result of LiveSession.act. */
 export function describeResult(
   model: Model,
   { actions, end }: { actions: readonly TimedAction[]; end: number },

@@ -1,4 +1,4 @@
-// Tests that the actions of "Cut off" and "Heal its links" stay together, even in a run that was opened from its script.
+// Tests that the actions of "Cut off" and "Heal its links" stay together, even after a reload.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { groupActions, isolationLines, reconnectionLines } from '../../src/cluster/isolation.ts';
