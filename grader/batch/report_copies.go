@@ -29,7 +29,7 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 		return err
 	}
 	// With a single student, there is nothing to compare. Return before reading the students' starting code, because
-	// Gradescope grades one student at a time and lacks that folder.
+	// an autograder grades one student at a time, and may lack that folder.
 	if len(b.Students) < 2 {
 		return cmp.Or(safewrite.Remove(jsonFile), safewrite.Remove(textFile))
 	}
@@ -49,7 +49,7 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 		return err
 	}
 
-	groups, undecided := similar.Find(works, c.starter(lab, works))
+	groups, undecided := similar.Find(works, c.starter(lab, r.results))
 	if len(groups) > 0 {
 		b.copyNotes = append(b.copyNotes, i18n.Sprintf(
 			"Groups of students with matching code: %d. similar.txt has the names and the lines",

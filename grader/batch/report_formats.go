@@ -19,8 +19,8 @@ import (
 // sheet converts a grade to the input of package export.
 func (g *Grade) sheet(title string, v view) *export.Sheet {
 	s := &export.Sheet{
-		Student: g.ID, Name: g.Name, Page: g.replayPage, Player: g.replayTest, Interview: g.interviewPage,
-		Before: g.previousFinal, Title: title,
+		Student: g.ID, Name: g.Name, Page: g.feedbackPath(), Player: g.replayTest, Interview: g.interviewPage,
+		Excused: g.excused, Title: title,
 		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
 		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.hideTests,
 	}
@@ -32,7 +32,8 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	switch g.Verdict {
 	case verdict.Graded:
 		s.Facts = export.FactsOf(g.record.Result, o.HideSeeds)
-		shown, _ := g.visibleResult(v.hideTests)
+		shown, _ := g.resultBelowSteps(v.hideTests)
+		s.Parts = export.PartsOf(shown)
 		s.Tally = report.Tally(shown, v.lang)
 		s.Further = report.FurtherAdvice(shown, o)
 		if e := g.unlistedBuildError(shown); e != nil {
@@ -101,18 +102,26 @@ var (
 // title returns the heading of the reports.
 func (b *GradeBook) title() string { return cmp.Or(b.Course, b.Lab) }
 
+// heading returns the title for the web pages. In a course, it includes the name of the lab's folder.
+func (b *GradeBook) heading() string { return cmp.Or(b.options.heading, b.title()) }
+
+// dueSheet returns the sheet for a student's feedback, which omits the parts that aren't due yet.
+func (g *Grade) dueSheet(title string, v view) *export.Sheet {
+	sheet := g.onlyDueParts().sheet(title, v)
+	sheet.Student = g.displayName()
+	return sheet
+}
+
 // exportStudent writes a grade in the given formats. It removes the files of all other formats, because they may be
-// out of date.
-func (s *Store) exportStudent(b *GradeBook, g *Grade, v view, formats []export.Format) error {
-	seen := g.sheet(b.title(), v)
-	// The Markdown feedback omits the parts that aren't due yet. The formats for Gradescope and GitHub Classroom
-	// keep these parts, because the student is working on them.
-	due := seen
+// out of date. `due` is the result of dueSheet.
+func (s *Store) exportStudent(b *GradeBook, g *Grade, due *export.Sheet, v view, formats []export.Format) error {
+	// The formats for Gradescope and GitHub Classroom keep the parts that aren't due yet, because the student is working
+	// on them.
+	seen := due
 	if g.partsNotDue != nil {
-		due = g.onlyDueParts().sheet(b.title(), v)
+		seen = g.sheet(b.title(), v)
+		seen.Student = due.Student
 	}
-	seen.Student = g.displayName()
-	due.Student = g.displayName()
 
 	for f, pattern := range studentFiles {
 		if err := s.writeOrRemove(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
@@ -130,23 +139,42 @@ func (s *Store) exportStudent(b *GradeBook, g *Grade, v view, formats []export.F
 	return nil
 }
 
-// writeClassFiles writes the files that cover all students. To save memory, it drops the test results from b, so it
-// must run after all other code that reads them.
+// writeClassFiles writes the files that cover all students.
 func (s *Store) writeClassFiles(b *GradeBook, v view, formats []export.Format) error {
-	s.records.Clear()
-	_, err := b.runStep(b.classStep(), func() (stepResult, error) {
+	_, err := b.runStep(b.classStep(), func(stepResult) (stepResult, error) {
 		var all []*export.Sheet
 		for _, g := range b.Students {
-			all = append(all, g.sheet(b.title(), v.forInstructor()))
-			g.dropRecords()
+			sheet, err := b.classSheet(g, v)
+			if err != nil {
+				return stepResult{}, err
+			}
+			all = append(all, sheet)
 		}
-		return stepResult{}, s.exportClass(b, v, formats, b.title(), all)
+		return stepResult{}, cmp.Or(s.cache.sheets.save(), s.exportClass(b, v, formats, b.title(), all))
 	})
-
-	for _, g := range b.Students {
-		g.dropRecords() // the step may have been skipped
-	}
 	return err
+}
+
+// classSheet returns a student's sheet for the files that cover all students. It reads the student's records only if the
+// student's own files have changed.
+func (b *GradeBook) classSheet(g *Grade, v view) (*export.Sheet, error) {
+	sheet, err := remember(&b.folder.store.cache.sheets, b.stampOf(g), func() (*export.Sheet, error) {
+		detailed, err := b.withDetails(g)
+		if err != nil {
+			return nil, err
+		}
+		return b.instructorSheet(detailed, v), nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	sheet.Before = g.previousFinal
+	return sheet, nil
+}
+
+// instructorSheet returns a sheet with all tests and seeds. g must have its details.
+func (b *GradeBook) instructorSheet(g *Grade, v view) *export.Sheet {
+	return g.sheet(b.title(), v.forInstructor())
 }
 
 // classReportSheets returns copies of the sheets for the class report, which shows names instead of IDs and omits the
@@ -194,7 +222,7 @@ func (g *Grade) isOnTrack() bool {
 // exportClass writes the class report, and the sheets of all students in the given formats.
 func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
 	sheets, names := b.classReportSheets(all)
-	class := export.ClassOf(cmp.Or(b.options.heading, title), sheets)
+	class := export.ClassOf(b.heading(), sheets)
 	onTrack := make(map[string]bool)
 	for _, g := range b.Students {
 		onTrack[names[g.ID]] = g.isOnTrack()
@@ -238,15 +266,4 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 		}
 	}
 	return nil
-}
-
-// dropRecords clears g's references to test results, so that they can be garbage collected.
-func (g *Grade) dropRecords() {
-	g.record = nil
-	g.rejectedAttempt = nil
-	g.extraTests = nil
-	for i := range g.Tests {
-		g.Tests[i].record = nil
-		g.Tests[i].result = nil
-	}
 }
