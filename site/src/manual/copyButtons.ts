@@ -2,7 +2,7 @@
 import type { Lang } from '../base/lang.ts';
 import { manualMessages } from './messages.ts';
 
-/** The attribute data-code contains a button's text, with this character in place of each line break. */
+/** The attribute data-code contains a button's text, with this character for each line break. */
 const LINE_BREAK = '\x7f';
 const PROMPT = '$ ';
 
