@@ -87,7 +87,9 @@ test('the example quotes its mistake and opens at the broken rule, without the c
 test('the still picture needs no script, and is the first frame of the live cluster', async () => {
   const look = async (page: Page) => {
     await page.evaluate(() => document.fonts.ready);
-    return [await page.locator('.hero').boundingBox(), await page.locator('.ring').screenshot()];
+    // Only the live cluster has the button Play, which lies over a corner of the picture.
+    const style = '.hero figure > button { visibility: hidden }';
+    return [await page.locator('.hero').boundingBox(), await page.locator('.ring').screenshot({ style })];
   };
 
   const page = await openWithStorage({});
@@ -115,6 +117,19 @@ test('the visitor crashes the leader, and restarts it with the keyboard', async 
   await page.getByRole('button', { name: 'Pause' }).click();
   await page.locator('.hero').getByRole('button', { name: 'Play' }).waitFor();
   assert.deepEqual(errors, []);
+});
+
+test('on a phone, Pause is in view whenever a server is', async () => {
+  const { page } = await openEmpty(site);
+  await page.setViewportSize({ width: 390, height: 720 });
+  await page.goto(site.url);
+  const pause = page.getByRole('button', { name: 'Pause' });
+  for (const y of [0, 650]) {
+    await page.evaluate((top) => scrollTo(0, top), y);
+    const box = (await pause.boundingBox())!;
+    assert.ok(box.y >= 50 && box.y + box.height <= 720, `scrolled by ${y}: ${JSON.stringify(box)}`);
+  }
+  await page.close();
 });
 
 test('the cluster plays by itself, and its picture stays without WebAssembly', async () => {
