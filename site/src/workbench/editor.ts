@@ -144,13 +144,15 @@ const keepCursorVisible = ViewPlugin.define((view) => {
   return { destroy: () => observer.disconnect() };
 });
 
+const isPhone = (): boolean => matchMedia('(max-width: 36rem)').matches;
+
 /**
  * On a phone, the toolbar sticks to the bottom of the screen, where it would cover the cursor. EditorView.scrollMargins
  * is unsuitable, because CodeMirror hides the completions and tooltips of the lines inside such a margin.
  */
 const keepCursorAboveToolbar = EditorView.cursorScrollMargin.compute(['selection'], () => ({
   x: 5,
-  y: matchMedia('(max-width: 36rem)').matches ? 64 : 5,
+  y: isPhone() ? 64 : 5,
 }));
 
 /**
@@ -159,7 +161,11 @@ const keepCursorAboveToolbar = EditorView.cursorScrollMargin.compute(['selection
  */
 export const scrollEditorOnly = EditorView.scrollHandler.of((view, { head }) => {
   if (view.hasFocus) return false;
-  view.scrollDOM.scrollTop = view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 2;
+
+  // A phone's first screen has room for only the first few lines of the editor.
+  const center = view.scrollDOM.clientHeight / 2;
+  const roomAbove = isPhone() ? Math.min(center, 4 * view.defaultLineHeight) : center;
+  view.scrollDOM.scrollTop = view.lineBlockAt(head).top - roomAbove;
   return true;
 });
 

@@ -2,6 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
+import { solvedFolder } from '../../src/steps/folder.ts';
+import { loadExercises } from '../../src/steps/load.ts';
+import { cases } from '../cases.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { openSite } from './browser.ts';
 import {
@@ -202,6 +205,34 @@ test('on a phone, the first screen of step 1 shows the line to write', async (t)
     for (const part of await page.locator('.desk > .text > h2, .cm-gap, .runbar .main').all())
       assert.ok(await isUncovered(part), `${path}: ${await part.innerText()}`);
   }
+});
+
+test('on a phone, the first screen of every step and exam shows the line to write', async (t) => {
+  const site = await openProfile(t, { viewport: { width: 390, height: 720 }, hasTouch: true });
+  const exerciseSet = await loadExercises('en', true);
+  const items = exerciseSet.steps.flatMap(({ name, number, exam }) => [
+    { name, solved: number - 1, line: '.cm-gap.cm-activeLine' },
+    ...exam
+      .slice(0, 1)
+      .map((part) => ({ name: `exam-${part}`, solved: number, line: '.whole-files .cm-activeLine' })),
+  ]);
+
+  const hidden: string[] = [];
+  for (const folder of cases(['steps/'], ['zh/steps/'])) {
+    const { page } = await site.open(folder);
+    for (const { name, solved, line } of items) {
+      const draft = JSON.stringify(solvedFolder(exerciseSet, solved));
+      await page.evaluate((text) => localStorage.setItem('raftlab-steps/0', text), draft);
+      await page.goto('about:blank');
+      await page.goto(`${site.url}${folder}#${name}`);
+      await page.waitForSelector(line);
+      await page.evaluate(() => document.fonts.ready.then(() => new Promise(requestAnimationFrame)));
+      for (const part of [line, '.desk > .text > h2', '.runbar .main'])
+        if (!(await isUncovered(page.locator(part)))) hidden.push(`${folder}#${name}: ${part}`);
+    }
+    await page.close();
+  }
+  assert.deepEqual(hidden, []);
 });
 
 test('the key/value lab opens with a wide handout, and shows the cluster on request', async (t) => {
