@@ -112,9 +112,10 @@ func suggestComparison(lab *grader.Lab, res *grader.Result) {
 
 func comparisonAdvice(t *grader.TestResult) i18n.Text {
 	// Nothing has built the service on the reference Raft yet, so it is unknown whether that works.
-	advice := i18n.New(
-		"To test the service alone, use --raft reference, unless it calls methods that you added to Raft.",
-		"要单独测试服务，请使用 --raft reference，除非服务调用了你给 Raft 添加的方法。")
+	reference := i18n.ByFrontEnd(i18n.Verbatim("--raft reference"), i18n.New("the reference Raft", "raftlab 的参考 Raft"))
+	advice := i18n.Sprintf(
+		"To test the service alone, use %v, unless it calls methods that you added to Raft.",
+		"要单独测试服务，请使用 %v，除非服务调用了你给 Raft 添加的方法。", reference)
 	if pointsToRaft(t) {
 		return i18n.New("The mistake may be in your Raft. ", "错误可能在你的 Raft 中。").Add(advice)
 	}

@@ -17,6 +17,7 @@ import (
 	"io/fs"
 	"maps"
 	"regexp"
+	"slices"
 	"syscall/js"
 
 	"golang.org/x/tools/txtar"
@@ -138,6 +139,13 @@ func errorJSON(err error) any {
 		out.Kind = be.Kind
 		out.Problems = be.Problems
 		out.More = be.More
+	}
+	if out.Kind == submission.Usage {
+		// Such advice is about the folder and the flags of the grade command, and a page has neither.
+		out.Problems = slices.Clone(out.Problems)
+		for i := range out.Problems {
+			out.Problems[i].Advice = i18n.Text{}
+		}
 	}
 	return toJSON(out)
 }

@@ -8,7 +8,10 @@
 // run.
 package i18n
 
-import "fmt"
+import (
+	"fmt"
+	"runtime"
+)
 
 // Text is a text in English and Chinese.
 type Text struct {
@@ -26,6 +29,15 @@ func New(en, zh string) Text {
 		en, zh = Reword(en), Reword(zh)
 	}
 	return Text{en, zh}
+}
+
+// ByFrontEnd returns the version of an instruction that its reader can follow. The grade command has flags, and the
+// website, whose grader is compiled for JavaScript, has none.
+func ByFrontEnd(terminal, website Text) Text {
+	if runtime.GOOS == "js" {
+		return website
+	}
+	return terminal
 }
 
 // Verbatim returns a text that is the same in all languages, such as the

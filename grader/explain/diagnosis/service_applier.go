@@ -45,10 +45,9 @@ func (r *serviceRun) isOtherProposal(d redelivery) bool {
 var commandsDiffer = &rule{
 	name:  "commands-differ",
 	title: title{en: "Raft delivers different commands at one index", zh: "Raft 在同一个索引交付了不同的命令"},
-	hint: i18n.New(
-		"Raft must deliver the same command at an index on every server, also after a restart (§5.4.3). Test your "+
-			"Raft alone, with grade --lab raft.",
-		"对同一个索引，Raft 在每台服务器上都必须交付同一条命令，重启之后也一样（§5.4.3）。请用 grade --lab raft 单独测试你的 Raft。"),
+	hint: i18n.Sprintf(
+		"Raft must deliver the same command at an index on every server, also after a restart (§5.4.3). %v",
+		"对同一个索引，Raft 在每台服务器上都必须交付同一条命令，重启之后也一样（§5.4.3）。%v", testRaftAlone),
 	checkService: func(r serviceContext) *finding {
 		for _, d := range r.findRedeliveries() {
 			// The service itself can change a map or a slice in the log, for example by reusing the buffer of a batch.

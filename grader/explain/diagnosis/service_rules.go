@@ -29,6 +29,11 @@ func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *fin
 	}
 }
 
+// testRaftAlone ends the hint for a service's failure that points to Raft.
+var testRaftAlone = i18n.ByFrontEnd(
+	i18n.New("Test your Raft alone, with grade --lab raft.", "请用 grade --lab raft 单独测试你的 Raft。"),
+	i18n.New("Test your Raft alone, with the tests of the Raft lab.", "请用 Raft 实验的测试单独检验你的 Raft。"))
+
 // minRaftSilence is how long Raft must deliver nothing to count as stuck. That is enough for several elections.
 const minRaftSilence = 3 * sim.Second
 
@@ -37,10 +42,9 @@ const minRaftSilence = 3 * sim.Second
 var raftSilent = &rule{
 	name:  "raft-silent",
 	title: title{en: "The service's Raft applies nothing", zh: "服务所用的 Raft 没有应用任何条目"},
-	hint: i18n.New(
-		"A service can answer only after Raft has committed and applied its command. Test your Raft alone, with "+
-			"grade --lab raft.",
-		"只有 Raft 提交并应用了命令，服务才能回复。请用 grade --lab raft 单独测试你的 Raft。"),
+	hint: i18n.Sprintf(
+		"A service can answer only after Raft has committed and applied its command. %v",
+		"只有 Raft 提交并应用了命令，服务才能回复。%v", testRaftAlone),
 	checkService: func(r serviceContext) *finding {
 		o := r.stuckOperation()
 		from := r.Since(r.End - minRaftSilence)

@@ -45,8 +45,11 @@ func (r *FailedRun) Unwritten() *Cause {
 
 	hint := i18n.Sprintf("Write this next: %v", "下一步请写：%v", feature.advice)
 	if r.Service && feature.functions[0].Package == "raft" {
-		hint = i18n.Sprintf("%v To work on the service before your Raft is done, add --raft reference.",
-			"%v如果想在 Raft 完成之前先写服务，请加上 --raft reference。", hint)
+		how := i18n.ByFrontEnd(
+			i18n.New("add --raft reference", "请加上 --raft reference"),
+			i18n.New("choose the reference Raft, next to the button that runs the tests", "请在“运行”按钮旁边选择参考 Raft"))
+		hint = i18n.Sprintf("%v To work on the service before your Raft is done, %v.",
+			"%v如果想在 Raft 完成之前先写服务，%v。", hint, how)
 	}
 
 	c := newCause(unwritten, grader.CauseUnwritten, r.Violation.Time, max(0, r.Violation.Server))
