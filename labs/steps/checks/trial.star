@@ -191,7 +191,7 @@ def unfinished(method, got):
     if "stuck" in got and got["sent"]:
         return text("%s should return at once, but it waits for the reply of %v", "%s 应当立即返回，却在等待 %v 的回复", method, some_servers(got["sent"].split(",")[-1:]))
     if "stuck" in got:
-        return text("%s should return at once, but it never returns. Does it wait for rf.mu, which is already locked?", "%s 应当立即返回，却一直没有返回。它是不是在等待已经锁上的 rf.mu？", method)
+        return text("%s should return at once, but it never returns. Look for an endless loop, or for a call that blocks, such as locking a mutex that is already locked", "%s 应当立即返回，却一直没有返回。请检查有没有死循环，或者会阻塞的调用，比如对已经锁上的互斥锁再次加锁", method)
     if got.get("took", "0") != "0":
         return text("%s should return at once, but it waits for %s ms", "%s 应当立即返回，却等待了 %s 毫秒", method, got["took"])
     return None
