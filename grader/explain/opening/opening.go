@@ -56,7 +56,24 @@ func Of(f *grader.Failure) Opening {
 	if ShowsDifference(f) {
 		o.Expected, o.Found = f.Expected, f.Found
 	}
+	if o.Found.IsZero() {
+		o.Found = rejectedResult(f)
+	}
 	return o
+}
+
+// rejectedResult returns the operation that a service's test has rejected, with its result. The test's own message only
+// states the right result, and a page folds the history that has the wrong one.
+func rejectedResult(f *grader.Failure) i18n.Text {
+	if f.KeyHistory == nil || f.JudgedOperation == 0 || f.Kind != check.Safety {
+		return i18n.Text{}
+	}
+	for _, row := range slices.Backward(f.KeyHistory.Rows) {
+		if isClient := row.Server >= f.Servers; isClient && row.Time == f.Time {
+			return row.What
+		}
+	}
+	return i18n.Text{}
 }
 
 // Observation returns the field of that name in the opening of f.
