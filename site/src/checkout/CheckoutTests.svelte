@@ -52,6 +52,9 @@
   }
 </script>
 
+<!-- The student edits the folder in another window. -->
+<svelte:window onfocus={() => session.lookForEdits()} />
+
 {#snippet option(lab: string, part: string, title: string)}
   <label class="part">
     <input
@@ -93,7 +96,13 @@
   </div>
 {/if}
 
-<div class="results" class:tall={contents} data-busy={session.busy} bind:this={results}>
+<div
+  class="results"
+  class:tall={contents}
+  data-busy={session.busy}
+  data-reading={session.looksForEdits}
+  bind:this={results}
+>
   <form class="strip" {onsubmit}>
     {#if contents}
       <button type="submit" class="btn main" bind:this={runButton}>

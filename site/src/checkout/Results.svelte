@@ -19,7 +19,7 @@
 
   let { lang, session }: { lang: Lang; session: CheckoutSession } = $props();
   const m = $derived(checkoutMessages(lang));
-  const { grading, rows, analysis, report, races, files } = $derived(session);
+  const { grading, rows, analysis, report, races, files, standing } = $derived(session);
   const { verdict, outcomes, earlyRun } = $derived(grading);
   const problems = $derived(races?.problems ?? analysis?.problems ?? []);
 
@@ -58,7 +58,14 @@
     prints: outcomes[index] && verdict,
     report,
   });
-  const tabs = $derived((Object.keys(available) as Tab[]).filter((t) => available[t]));
+  /** After an edit, the student still needs the explanation of a failure or of a data race. */
+  const showsResults = $derived(
+    standing === 'current' ||
+      (standing === 'edited' && (verdict?.result.status !== 'passed' || problems.length > 0)),
+  );
+  const tabs = $derived<Tab[]>(
+    showsResults ? (Object.keys(available) as Tab[]).filter((t) => available[t]) : ['tests'],
+  );
   /** Set while the student debugs with prints, which then stay on the screen from one grading to the next. */
   let readsPrints = $state(false);
   const tab = $derived.by(() => {
@@ -68,7 +75,7 @@
       failure && 'replay',
       'report',
     ];
-    return wanted.find((t) => t && available[t]) || 'tests';
+    return wanted.find((t) => t && tabs.includes(t)) || 'tests';
   });
   /** The last run that the tab "Replay" has shown. A run is recorded only then, and keeps its place afterwards. */
   let replayed = $state.raw<typeof run>();
@@ -133,6 +140,12 @@
     isVerdict
   />
   <Announce text={spokenFirstProblem(lang, analysis?.problems ?? [])} />
+{/if}
+{#if standing === 'edited'}
+  <p class="remark edited">{m.stale}</p>
+{:else if verdict && standing === 'current'}
+  {@const { result } = verdict}
+  {@const ranParts = session.lastSelection?.parts ?? []}
   <div class="strip verdict" data-status={result.status}>
     <h2>{countLabel(m, result)}</h2>
     {#if stoppedEarly(result)}
@@ -144,6 +157,10 @@
           ? m.notGraded
           : m.points(formatPoints(result.points), formatPoints(result.max))}
       </p>
+    {/if}
+    <!-- A command in the report can run just one of the chosen parts. -->
+    {#if ranParts.length > 0 && ranParts[0] !== session.choice.part}
+      <p class="remark">{m.onlyPart(ranParts[0]!)}</p>
     {/if}
     {#if result.raft === 'reference'}
       <p class="remark">{m.onCore}</p>

@@ -18,6 +18,7 @@ import { CancelledError } from '../grader/workerClient.ts';
 import { sameFiles } from '../storage/files.ts';
 import { FolderError } from '../workbench/folder.ts';
 import { Grading } from '../workbench/grading.svelte.ts';
+import { standingOf } from '../workbench/subject.ts';
 import { hasOutcome, type TestRow, testRows } from '../workbench/testRows.ts';
 import { type TestSelection, type Verdict, WorkerPool } from '../workbench/workerPool.ts';
 import { type Choice, readChoice, writeChoice } from './memory.ts';
@@ -67,7 +68,10 @@ type Step = <T>(work: Promise<T>) => Promise<T>;
 
 export class CheckoutSession {
   contents = $state.raw<Contents>();
+  /** The files that the last run has read. */
   files = $state.raw<Files>({});
+  /** The folder's files when the student last came back to the page, if that was after the last run began. */
+  private filesOnDisk = $state.raw<Files>();
   choice = $state.raw(readChoice());
   readonly lab = $derived(this.contents?.labs.find(({ name }) => name === this.choice.lab));
   /** The tests of the chosen part. */
@@ -85,6 +89,12 @@ export class CheckoutSession {
   /** Each task gets a new Grading, so that a cancelled one can't change the page. */
   grading = $state.raw(new Grading(() => this.m));
   readonly rows = $derived(testRows(this.grading.runs, this.grading.outcomes, this.grading.verdict?.result));
+  /** Identifies the chosen tests. */
+  private readonly selection = $derived.by(() => (this.lab ? JSON.stringify(this.chosenTests()) : ''));
+  /** Whether the grading is about the present files and the chosen tests. */
+  readonly standing = $derived.by(() =>
+    standingOf(this.grading.subject, { files: this.filesOnDisk ?? this.files, selection: this.selection }),
+  );
   lastSelection = $state.raw<TestSelection>();
   runCount = $state(0);
   /** The last result of each test in earlier gradings, by the lab's and the test's name. */
@@ -94,6 +104,7 @@ export class CheckoutSession {
   pool!: WorkerPool;
 
   busy = $state(false);
+  looksForEdits = $state(false);
   status = $state('');
   progress = $state.raw<{ done: number; total: number; text: string }>();
   report = $state.raw<ReportWriter>();
@@ -151,24 +162,31 @@ export class CheckoutSession {
     this.seeds = null;
   }
 
-  /** Returns the state of one of the chosen tests, if it belongs to the current grading. */
+  /** Returns the state of one of the chosen tests, if it is true of the present files and settings. */
   rowOf(test: string): TestRow | undefined {
-    return this.lastSelection?.lab === this.choice.lab
-      ? this.rows.find(({ name }) => name === test)
-      : undefined;
+    return this.standing === 'current' ? this.rows.find(({ name }) => name === test) : undefined;
   }
 
+  /** Returns a test's last result, whichever files and settings it had. */
   earlierRowOf(test: string): TestRow | undefined {
-    return this.earlierRows.get(`${this.choice.lab} ${test}`);
+    const rows = this.lastSelection?.lab === this.choice.lab ? this.rows.filter(hasOutcome) : [];
+    return rows.find(({ name }) => name === test) ?? this.earlierRows.get(`${this.choice.lab} ${test}`);
+  }
+
+  /** Finds out whether the student has edited the folder since the last run. */
+  async lookForEdits(): Promise<void> {
+    const { grading, source } = this;
+    if (source.kind !== 'handle' || !grading.subject || this.looksForEdits) return;
+
+    // An unreadable folder counts as changed. The next run reports the error.
+    this.looksForEdits = true;
+    const files = await readCheckout(source).catch(() => ({}));
+    this.looksForEdits = false;
+    if (grading === this.grading) this.filesOnDisk = files;
   }
 
   /** Repeats one run of the last grading, and makes it the student's choice. */
   repeat(test: string, seed: number): Promise<void> {
-    // The student may have chosen another part since that grading.
-    const lab = this.lastSelection!.lab!;
-    if (lab !== this.choice.lab || !this.tests.some(({ name }) => name === test))
-      this.choose({ lab, part: '' });
-
     this.test = test;
     this.seed = seed;
     this.seeds = 1;
@@ -207,7 +225,7 @@ export class CheckoutSession {
       await step(this.pool.loadCompiler(this.showDownload));
       try {
         const began = performance.now();
-        const verdict = await this.grade(selection ?? this.chosenTests(), stopped, step);
+        const verdict = await this.grade(selection, stopped, step);
         await this.explain(verdict, performance.now() - began, step);
       } catch (e) {
         if (!(e instanceof GraderError && e.response.problems)) throw e;
@@ -241,6 +259,7 @@ export class CheckoutSession {
     });
 
     this.busy = true;
+    this.filesOnDisk = undefined;
     this.error = undefined;
     this.report = undefined;
     this.analysis = undefined;
@@ -313,15 +332,20 @@ export class CheckoutSession {
     this.choose({ lab: first.name, part: first.parts[0]?.name ?? '' });
   }
 
-  private async grade(selection: TestSelection, stopped: Verdict | undefined, step: Step): Promise<Verdict> {
+  private async grade(
+    wanted: TestSelection | undefined,
+    stopped: Verdict | undefined,
+    step: Step,
+  ): Promise<Verdict> {
     await step(Promise.resolve(this.running));
 
+    const selection = wanted ?? this.chosenTests();
     const { files, grading } = this;
     const input =
       stopped && sameFiles(stopped.options.files!, files) ? { files, started: stopped.started } : { files };
     this.lastSelection = selection;
     this.setStatus(this.m.phaseCompile);
-    this.running = grading.run(this.pool, input, selection, this.runCount).finally(() => {
+    this.running = grading.run(this.pool, input, selection, this.selection).finally(() => {
       this.running = undefined;
     });
     await step(this.running);

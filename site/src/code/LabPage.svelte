@@ -24,6 +24,7 @@
   import { sameFiles } from '../storage/files.ts';
   import {
     changedLabs,
+    hasBegunLab,
     hasOtherStore,
     importLabs,
     mixesModules,
@@ -32,6 +33,7 @@
     resetLab,
     withOwnStore,
   } from '../storage/labBorders.ts';
+  import { findConflictCopies } from '../storage/merge.ts';
   import type { Reason } from '../storage/versions.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
@@ -94,14 +96,12 @@
   const m = $derived(codeMessages(lang));
 
   // svelte-ignore state_referenced_locally
-  const project = new Project(skeleton, MAIN_FILES[pageLab]!, (copies) => {
-    refreshEditor();
-    if (copies.length) showError(m.otherTab(copies.join(', ')));
-  });
+  const project = new Project(skeleton, MAIN_FILES[pageLab]!, refreshEditor);
   // svelte-ignore state_referenced_locally
   const workbench = new Workbench({
     lang,
     source: () => ({ files: project.files, version: project.version, lab: labName, raft: underlyingRaft }),
+    selection: () => JSON.stringify(testSelection()),
     write: (file, text) => {
       project.write(file, text);
       // A notice that needs no reaction gives its room back to the code.
@@ -132,12 +132,9 @@
     ),
   );
   const panes = new Panes('labs');
-  // A service's lab begins with a long handout, which has the cluster's room until the first run.
+  // A service's lab has a long handout, which has the cluster's room until the learner asks for the cluster.
   // svelte-ignore state_referenced_locally
   panes.postponesCluster = pageLab !== 'raft';
-  $effect(() => {
-    if (grading.phase) panes.postponesCluster = false;
-  });
   let layout: CodingLayout;
   let task: HTMLElement;
   let result: HTMLElement;
@@ -163,8 +160,13 @@
   const labName = $derived(labs.includes(chosenLab) ? chosenLab : 'raft');
   /** The lab that the tabs and the versions are about. The page's lab can be restored even if its files are gone. */
   const editedLab = $derived(labName === 'raft' && !labs.includes(pageLab) ? pageLab : labName);
+  /** The Raft that the learner chose for the services, if any. */
+  let chosenRaft = $state(readSetting(RAFT_STORAGE_KEY));
   /** The Raft that services run on: "submitted" for the learner's own, or "reference" for the grader's. */
-  let raft = $state(savedRaft());
+  const raft = $derived.by(() => {
+    if (chosenRaft === 'reference' || chosenRaft === 'submitted') return chosenRaft;
+    return hasBegunLab(project.files, 'raft', skeletonHashes) ? 'submitted' : 'reference';
+  });
   /** The learner's choice of Raft if the graded lab is a service on top of Raft. For other labs, it is ''. */
   const underlyingRaft = $derived(labName !== 'raft' && packages[labName]!.includes('raft') ? raft : '');
 
@@ -198,6 +200,13 @@
     if (workerPool && lab && lab.lab !== labName) void setLab(labName);
   });
 
+  // Any page may have made such a copy, for example while it recovered the last edits of a closed tab. So the notice
+  // follows from the files, and comes again in each visit until the learner removes the copy.
+  const conflictCopies = $derived(findConflictCopies(project.files).join(', '));
+  $effect(() => {
+    if (conflictCopies) showError(m.otherTab(conflictCopies));
+  });
+
   // Each notice is a new object, so the same text is announced again.
   $effect(() => announce(notice?.text ?? ''));
 
@@ -220,8 +229,7 @@
 
   /** Highlights the code that a failure quotes, but only if the editor still contains the graded code. */
   function showCause(opening: Opening): void {
-    const { graded } = grading;
-    if (graded?.version === project.version && 'files' in graded.subject) workbench.highlightFailure(opening);
+    if (workbench.standing === 'current' && grading.subject?.files) workbench.highlightFailure(opening);
   }
 
   /** Opens the lab's main file at this part's first TODO comment, or else at the first TODO of any part. */
@@ -295,12 +303,8 @@
 
   // Selecting the lab
 
-  function savedRaft(): string {
-    return readSetting(RAFT_STORAGE_KEY) === 'reference' ? 'reference' : 'submitted';
-  }
-
   function setRaft(name: string): void {
-    raft = name;
+    chosenRaft = name;
     writeSetting(RAFT_STORAGE_KEY, name);
     checker.schedule(0);
   }
@@ -353,9 +357,8 @@
 
   /** Completes a grading that stopped early. After an edit, the finished tests must run again too. */
   function runRest(): void {
-    const { subject, version } = grading.graded!;
-    const isCurrent = 'wasm' in subject || version === project.version;
-    const input = isCurrent ? { ...subject, started: grading.verdict!.started } : undefined;
+    const input =
+      workbench.standing === 'current' ? { ...grading.input!, started: grading.verdict!.started } : undefined;
     void run(input, { ...lastTests, selection: { ...lastTests.selection, all: true } });
   }
 
@@ -389,15 +392,15 @@
     if (!prepareRun()) return;
 
     const { parts: _, run: __, scenario: ___, ...selection } = testSelection();
-    const input = { files: project.files };
-    if (!(await grading.hunt(workerPool!, input, selection, project.version))) notice = { text: m.cancelled };
+    const { subject } = workbench;
+    if (!(await grading.hunt(workerPool!, selection, subject))) notice = { text: m.cancelled };
     if (grading.error?.problems.length) checker.setProblems(grading.error.problems);
 
     const found = grading.huntResult?.found;
     if (!found) return;
     huntScenario = found.script;
     testScope = 'found';
-    await run(input);
+    await run({ files: subject.files });
   }
 
   /** Reruns one test with one seed. If an imported .wasm module was graded last, the test runs on that module. */
@@ -407,7 +410,7 @@
       seed = testSeed;
       seeds = 1;
     }
-    const input = grading.graded?.subject;
+    const { input } = grading;
     void run(input && 'wasm' in input ? input : undefined);
   }
 
@@ -521,7 +524,8 @@
     }
 
     const replacedRepair = await adoptCode({ ...code, labs: null });
-    setRaft(savedRaft());
+    chosenRaft = readSetting(RAFT_STORAGE_KEY);
+    checker.schedule(0);
     return imported !== null || replacedRepair;
   }
 
@@ -686,7 +690,8 @@
           <Announce text={warning} />
         {/if}
       {/snippet}
-      <div class="grading" bind:this={result}>
+      <!-- The results stay mounted, so that a return to their tests repeats no analysis and no announcement. -->
+      <div class="grading" hidden={workbench.standing === 'unrelated'} bind:this={result}>
         <LabVerdict
           {m}
           {lang}
@@ -699,7 +704,7 @@
           {lab}
           {pageLab}
           {part}
-          version={project.version}
+          standing={workbench.standing}
           findings={checker.findings}
           ongo={goTo}
           oncause={showCause}
@@ -707,6 +712,13 @@
           onrest={runRest}
           onbackup={backUp}
         />
+        {#if clusterHidden && grading.verdict?.result.status === 'failed'}
+          <p class="watch">
+            <button type="button" class="link" onclick={() => layout.showPane('cluster')}>
+              {m.watchTest}
+            </button>
+          </p>
+        {/if}
       </div>
     </EditorPane>
   {/snippet}
@@ -858,6 +870,12 @@
     display: flex;
     gap: 0.5rem;
     align-items: center;
+  }
+  .watch {
+    margin-block: 0.35rem;
+  }
+  .watch .link {
+    min-block-size: 24px;
   }
   .notice .link {
     flex: none;

@@ -11,6 +11,7 @@
   import { nextPage, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
   import { spokenFirstProblem, spokenSentences } from '../workbench/spokenVerdict.ts';
+  import type { Standing } from '../workbench/subject.ts';
   import { countLabel, formatPoints, stoppedEarly } from '../workbench/testRows.ts';
   import PointsChange from './PointsChange.svelte';
   import { encodeSubmission } from './submission.ts';
@@ -27,18 +28,18 @@
     /** The name of the lab that the page belongs to. */
     pageLab: string;
     part: string;
-    /** The current version of the learner's files. It may be newer than the graded version. */
-    version: number;
+    /** Whether the grading is about the present code. */
+    standing: Standing;
     /** The warnings of `grade vet` for the current files. */
     findings: readonly Finding[];
     /** Runs the tests that the grading skipped. */
     onrest: () => void;
     onbackup: () => void;
   }
-  let { m, lang, grading, lab, pageLab, part, version, findings, onrest, onbackup, ...actions }: Props =
+  let { m, lang, grading, lab, pageLab, part, standing, findings, onrest, onbackup, ...actions }: Props =
     $props();
 
-  const { runs, verdict, graded, huntResult, races } = $derived(grading);
+  const { runs, verdict, subject, huntResult, races } = $derived(grading);
 
   /** Whether the full report is open. It stays open when the tests run again. */
   let expanded = $state(false);
@@ -73,7 +74,7 @@
       ...reviewed.filter((p) => p.advice),
     ];
   });
-  const stale = $derived(graded !== undefined && 'files' in graded.subject && graded.version !== version);
+  const stale = $derived(standing !== 'current');
   const stopped = $derived(verdict && stoppedEarly(verdict.result));
   const isShownInRace = (f: Finding): boolean =>
     races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
@@ -82,10 +83,9 @@
    * points to the same line.
    */
   const warningCount = $derived(
-    (graded?.version === version ? findings.filter((f) => !isShownInRace(f)).length : 0) +
-      (races?.races.length ?? 0),
+    (subject?.files ? findings.filter((f) => !isShownInRace(f)).length : 0) + (races?.races.length ?? 0),
   );
-  const passedPart = $derived(verdict && grading.passedPart(partOfPage(part), lab));
+  const passedPart = $derived(verdict && !stale && grading.passedPart(partOfPage(part), lab));
   /** The name of the next part, which may belong to the next lab. */
   const nextPart = $derived(nextPage(part));
   /** The command that grades this part in a terminal. */
@@ -109,7 +109,7 @@
     <pre class="script">{found.script.replace(/^#.*\n+/gm, '')}</pre>
   </details>
 {:else if huntResult}
-  <p>{m.huntNothing(huntResult.scenarios)}</p>
+  <p hidden={stale}>{m.huntNothing(huntResult.scenarios)}</p>
   <Announce text={m.huntNothing(huntResult.scenarios)} isVerdict />
 {/if}
 <div>
@@ -128,7 +128,6 @@
       warningCount > 0 && m.warnings(warningCount),
       result.raft === 'reference' && m.onCore,
       result.status === 'passed' && oneRun && m.oneRun,
-      stale && m.stale,
       result.status === 'failed' && review === undefined && m.listingProblems,
     ].filter(Boolean)}
     <Announce
@@ -142,13 +141,17 @@
     />
     <div
       class="card verdict"
-      class:passed={result.status === 'passed'}
-      class:wrong={result.status === 'failed' && !better}
-      data-status={result.status}
+      class:passed={!stale && result.status === 'passed'}
+      class:wrong={!stale && result.status === 'failed' && !better}
+      data-status={stale ? undefined : result.status}
     >
       <div class="head">
-        <h2>{changed ? m.gain(testChanges.fixed, testChanges.broke) : count}</h2>
-        <span class="notes">{notes.join(' · ')}</span>
+        {#if stale}
+          <span class="notes edited">{m.stale}</span>
+        {:else}
+          <h2>{changed ? m.gain(testChanges.fixed, testChanges.broke) : count}</h2>
+          <span class="notes">{notes.join(' · ')}</span>
+        {/if}
         {#if stopped}
           <button type="button" class="link rest" title={m.stoppedWhy} onclick={onrest}>{m.runRest}</button>
         {/if}
@@ -168,6 +171,9 @@
         {#each result.pointNotes ?? [] as note (note.en)}
           <p class="point-note">{note[lang]}</p>
         {/each}
+      {/if}
+      {#if !subject?.files}
+        <p><small>{m.onlyWasm}</small></p>
       {/if}
       {#if passedPart && nextPart}
         <p><a class="btn now" href="../{nextPart}/">{m.nextPart}</a></p>
@@ -190,8 +196,8 @@
 {#if expanded}
   {#if huntResult || stopped}
     <!-- A random scenario or a stopped grading earns no points, so there is no submission to save. -->
-  {:else if verdict && graded && 'files' in graded.subject}
-    {@const { files } = graded.subject}
+  {:else if verdict && subject?.files}
+    {@const { files } = subject}
     <p class="actions">
       <button
         title={m.submissionTitle}
@@ -200,12 +206,10 @@
       >
         {m.submission}
       </button>
-      {#if graded.version !== version}
+      {#if stale}
         <small>{m.submissionStale}</small>
       {/if}
     </p>
-  {:else if verdict}
-    <p><small>{m.onlyWasm}</small></p>
   {/if}
   {#if passedPart}
     <p class="actions">

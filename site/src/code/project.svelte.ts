@@ -52,15 +52,15 @@ export class Project {
   private recovered: string[] = [];
   /** The channel on which tabs notify each other of a new revision. */
   private channel: BroadcastChannel | undefined;
-  /** Called after another tab's changes are merged. `copies` names the files created for conflicting versions. */
-  private readonly onMerge: (copies: string[]) => void;
+  /** Called after another tab's changes are merged. */
+  private readonly onMerge: () => void;
   /** Whether this tab has only followed another tab's edits since it last saved its files as a version. */
   private followsOtherTab = false;
   private timer: ReturnType<typeof setTimeout> | undefined;
   /** Resolves when all loads and saves requested so far are finished. Each new load or save waits for it. */
   private queue: Promise<void> = Promise.resolve();
 
-  constructor(skeleton: Files, mainFile: string, onMerge: (copies: string[]) => void) {
+  constructor(skeleton: Files, mainFile: string, onMerge: () => void) {
     this.onMerge = onMerge;
     this.mainFile = mainFile;
     this.files = { ...skeleton };
@@ -186,7 +186,7 @@ export class Project {
       // Dropping versions may not have helped, because Chromium frees the room of small values only much later.
       // localStorage has a separate quota there. Use it now, in case the tab ends without an unload event.
       if (this.saveStatus === 'failed' && !sameFiles(this.files, this.savedFiles))
-        writeUnloadBackup(this.toFolder());
+        writeUnloadBackup(this.toFolder(), this.savedFiles);
     }
   }
 
@@ -226,14 +226,14 @@ export class Project {
     if (!this.followsOtherTab) void saveVersion(this.snapshot, 'otherTab');
     this.followsOtherTab = true;
 
-    const { files, copies } = mergeFolders(this.savedFiles, this.files, theirs.files);
+    const files = mergeFolders(this.savedFiles, this.files, theirs.files);
     this.files = files;
     this.savedFiles = theirs.files;
     this.revision = theirs.revision;
     this.version++;
 
     if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
-    this.onMerge(copies);
+    this.onMerge();
   }
 
   /**
@@ -245,7 +245,7 @@ export class Project {
     if (this.saveStatus === 'newer') return false;
 
     void this.flush();
-    return writeUnloadBackup(this.toFolder()) && !this.cannotSave;
+    return writeUnloadBackup(this.toFolder(), this.savedFiles) && !this.cannotSave;
   }
 
   close(): void {

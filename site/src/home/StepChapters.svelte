@@ -1,7 +1,8 @@
 <script lang="ts">
   // Lists the steps under "Build". Each chapter ends with an exam, and has that exam's title.
+  import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
-  import { type CourseItem, finishedItems } from '../lesson/curriculum.ts';
+  import { type CourseItem, finishedItems, hasReachedFinale } from '../lesson/curriculum.ts';
   import { useLearnerProgress } from './learnerProgress.svelte.ts';
   import { curriculumMessages } from './messages.ts';
 
@@ -51,6 +52,14 @@
             </a>
           </li>
         {/each}
+        {#if i === chapters.length - 1 && hasReachedFinale(items, learner.done)}
+          <li>
+            <a href={href(lang, 'steps/#finale')}>
+              <span class="cell" aria-hidden="true">→</span>
+              {m.toFinale}
+            </a>
+          </li>
+        {/if}
       </ol>
     </li>
   {/each}

@@ -9,6 +9,9 @@
 // - The exercises' code stores "exams/election", which also finishes the earlier exercises.
 // - A rewrite, which is a copy of that code, stores "rewrites/election". It finishes the exam, but no exercise.
 // - The code on the lab's page stores "code/election", which finishes only that part of the lab.
+//
+// A learner may skip exercises, and work on with our solutions of them. A pass then stores an ID such as
+// "steps/only/install" or "exams/only/compaction", which finishes no earlier exercise.
 import type { CompletedIds, ProgressData } from './progress.ts';
 
 /** A unit of work for the learner, such as a lesson or a coding exercise. */
@@ -40,6 +43,34 @@ export const hasAllIds = (item: TrackedItem, done: CompletedIds): boolean =>
 /** Returns the ID to store when the learner passes an exam's rewrite. */
 export const rewriteId = (exam: TrackedItem): string => exam.ids[0]!.replace('exams/', 'rewrites/');
 
+/** Returns the ID that finishes an exercise or exam without the exercises before it. */
+const onlyId = (item: TrackedItem): string => item.ids[0]!.replace('/', '/only/');
+
+/** Returns all IDs that record work on an item. */
+const idsOf = (item: TrackedItem): string[] =>
+  item.kind === 'step' || item.kind === 'exam' ? [...item.ids, onlyId(item)] : item.ids;
+
+/** Reports whether the learner has passed an exercise or exam with the exercises' code. */
+export const hasPassed = (item: TrackedItem, done: CompletedIds): boolean =>
+  idsOf(item).some((id) => done.has(id));
+
+/** Returns the IDs to store for the `earned` exercises and exams, so that they finish no other item. */
+export function idsToStore<T extends TrackedItem>(items: T[], earned: T[], done: CompletedIds): string[] {
+  const finished = finishedItems(items, done);
+  const skipped = items.findIndex((s) => s.kind === 'step' && !finished.has(s) && !earned.includes(s));
+  return earned.flatMap((item) => (skipped >= 0 && skipped < items.indexOf(item) ? onlyId(item) : item.ids));
+}
+
+/** The ID that opens the finale if the last exam has passed on code that earns the learner no tick for it. */
+export const FINALE_ID = 'steps/finale';
+
+/** Reports whether the learner may open the finale. `items` lists the exercises and exams. */
+export function hasReachedFinale(items: TrackedItem[], done: CompletedIds): boolean {
+  const finished = finishedItems(items, done);
+  const hasFinishedLastTwo = items.slice(-2).every((item) => finished.has(item));
+  return hasFinishedLastTwo || done.has(rewriteId(items.at(-1)!)) || done.has(FINALE_ID);
+}
+
 /**
  * Returns the finished items. Passing an exercise, or an exam with the exercises' code, also finishes all earlier
  * exercises, because its tests run their code too.
@@ -49,8 +80,9 @@ export function finishedItems<T extends TrackedItem>(items: readonly T[], done: 
     (item) => ['step', 'exam'].includes(item.kind) && hasAllIds(item, done),
   );
   const isFinished = (item: T, i: number): boolean => {
-    if (item.kind === 'step') return i <= furthest;
-    return hasAllIds(item, done) || (item.kind === 'exam' && done.has(rewriteId(item)));
+    if (item.kind === 'step') return i <= furthest || hasPassed(item, done);
+    if (item.kind === 'exam') return hasPassed(item, done) || done.has(rewriteId(item));
+    return hasAllIds(item, done);
   };
   return new Set(items.filter(isFinished));
 }
@@ -63,7 +95,7 @@ export function finishedItems<T extends TrackedItem>(items: readonly T[], done: 
 export function nextItem<T extends TrackedItem>(
   items: readonly T[],
   done: CompletedIds,
-  last = items.findLast((item) => item.ids.some((id) => done.has(id))),
+  last = items.findLast((item) => idsOf(item).some((id) => done.has(id))),
 ): T | undefined {
   const finished = finishedItems(items, done);
   const isUnfinished = (item: T): boolean => !finished.has(item);
@@ -92,7 +124,9 @@ function findLatestItem(items: CourseItem[], { done, answered }: ProgressData): 
   // use the date only if the count is 0.
   const day = (id: string): string => (answered[id]?.[1] === 0 ? answered[id][0] : '');
   const dated = items.flatMap((item) =>
-    item.ids.filter((id) => done.has(id)).map((id) => ({ item, day: day(id) })),
+    idsOf(item)
+      .filter((id) => done.has(id))
+      .map((id) => ({ item, day: day(id) })),
   );
   return dated.sort((a, b) => a.day.localeCompare(b.day)).at(-1)?.item;
 }

@@ -2,14 +2,20 @@
   // The "⋯" menu of the exercise page. It switches between the learner's drafts (separately stored copies of the
   // code), starts a new draft from working code, and saves or opens a zip or a backup.
   import type { Lang } from '../base/lang.ts';
+  import type { Files } from '../grader/api.ts';
   import { backupMessages } from '../lesson/backupMessages.ts';
+  import { draftScope } from '../storage/draftStore.ts';
+  import { readEditTime } from '../storage/editTimes.ts';
   import type { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
+  import type { Exercise } from './exercises.ts';
+  import { findGap, isUntouched } from './folder.ts';
   import { exerciseMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
     drafts: Drafts;
+    exercises: Exercise[];
     /** Switches to the draft with the given index. */
     onchoose: (draft: number) => void;
     /** Downloads the open draft as a zip. */
@@ -20,10 +26,22 @@
     /** Starts a draft in which the earlier exercises are solved. If undefined, the menu item is hidden. */
     onfresh: (() => void) | undefined;
   }
-  let { lang, drafts, onchoose, onsave, onbackup, onopen, onfresh }: Props = $props();
+  let { lang, drafts, exercises, onchoose, onsave, onbackup, onopen, onfresh }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
   let picker: HTMLInputElement;
+
+  const clock = $derived(
+    new Intl.DateTimeFormat(lang, { month: 'short', day: 'numeric', hour: 'numeric', minute: 'numeric' }),
+  );
+
+  /** Returns a draft's name, with the last exercise that has code, and the time of its last change if that is known. */
+  function titleOf(files: Files, index: number): string {
+    const last = exercises.findLast((s) => findGap(s, files) && !isUntouched(s, files));
+    const time = readEditTime(draftScope(index));
+    const parts = [`${t.draft} ${index + 1}`, last ? t.upToStep(last.number) : t.emptyDraft];
+    return [...parts, ...(time ? [clock.format(time)] : [])].join(' · ');
+  }
 
   function openPickedFile(): void {
     const file = picker.files?.[0];
@@ -42,8 +60,8 @@
       {#if drafts.sharedFiles}
         <option value={-1} disabled>{t.fromLink}</option>
       {/if}
-      {#each drafts.all as _, i (i)}
-        <option value={i}>{t.draft} {i + 1}</option>
+      {#each drafts.all as files, i (i)}
+        <option value={i}>{titleOf(files, i)}</option>
       {/each}
     </select>
   {/if}

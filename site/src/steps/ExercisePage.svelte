@@ -10,6 +10,7 @@
   import Announce from '../base/Announce.svelte';
   import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
+  import type { Files } from '../grader/api.ts';
   import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -23,8 +24,10 @@
   import ProblemList from '../workbench/ProblemList.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
   import { spokenSentences } from '../workbench/spokenVerdict.ts';
+  import { standingOf } from '../workbench/subject.ts';
   import Versions from '../workbench/Versions.svelte';
   import CallerView from './CallerView.svelte';
+  import { countWrittenLines } from './credit.ts';
   import DraftMenu from './DraftMenu.svelte';
   import EarlierTests from './EarlierTests.svelte';
   import ExamSummary from './ExamSummary.svelte';
@@ -72,20 +75,25 @@
     hasFinale,
     focusedExercise,
   } = $derived(pageState);
-  const { lastCheck, checkIsCurrent, passed, suspects, scenarioRequest, pausedRunner, noSuccessScenario } =
+  const { lastCheck, passed, suspects, scenarioRequest, pausedRunner, noSuccessScenario } =
     $derived(pageState);
   const { number } = $derived(exercise);
+  const failureIsOld = $derived(
+    standingOf(lastCheck?.blamed ? lastCheck : exam.failed, pageState.subject) === 'edited',
+  );
   const showsWholeFiles = $derived(exam.isOpen || pageState.wholeFile);
   const fileNames = $derived(
     Object.keys(drafts.files).filter(
       (f) => f === workbench.activeFile || (!isProvidedFile(f) && (exam.isOpen || f !== STUBS_FILE)),
     ),
   );
+  const ownExercises = $derived(pageState.ownExercises(drafts.files));
   const finaleHeading = $derived.by(() => {
     if (drafts.sharedFiles) return t.theirRaft;
-    return finaleTests.state === 'failed' ? exerciseSet.finale.failing : exerciseSet.finale.built;
+    if (finaleTests.state === 'failed') return exerciseSet.finale.failing;
+    return ownExercises.length === exerciseSet.steps.length ? exerciseSet.finale.built : t.completeRaft;
   });
-  const finaleNeedsTests = $derived(showingFinale && !drafts.sharedFiles && finaleTests.areNeeded);
+  const finaleNeedsTests = $derived(showingFinale && !drafts.sharedFiles && finaleTests.state === 'running');
 
   /**
    * Starts a new copy of the code in which the earlier exercises are solved. Undefined in the first exercise, and if
@@ -177,8 +185,14 @@
       announceVerdict(spokenSentences(lang, passedHeadline));
   }
 
+  /** The files of the pass that was presented last. A learner who undoes an edit of them keeps the cursor. */
+  let presentedFiles: Files | undefined;
   $effect(() => {
-    if (passed) void presentPass();
+    if (!lastCheck) presentedFiles = undefined;
+    if (!passed || lastCheck!.files === presentedFiles) return;
+
+    presentedFiles = lastCheck!.files;
+    void presentPass();
   });
 
   // When the scenario prompts the learner to act, focus the prompt's button. That button disappears once it is
@@ -288,6 +302,9 @@
       isShared={drafts.sharedFiles !== undefined}
       {pausedRunner}
       heading={finaleHeading}
+      lineCount={countWrittenLines(ownExercises, drafts.files)}
+      isRunning={workbench.controller?.activeRun?.program.options.files === drafts.files}
+      hasUntestedExams={pageState.unprovenExams.some((s) => pageState.isDone(s))}
       tests={finaleTests}
       oncheck={() => pageState.checkAfterFinale()}
       codeHref="#{items[0]!.name}"
@@ -426,6 +443,7 @@
       <DraftMenu
         {lang}
         {drafts}
+        exercises={exerciseSet.steps}
         onchoose={(draft) => pageState.chooseDraft(draft)}
         onsave={() => pageState.saveZip()}
         onbackup={() => pageState.saveBackup()}
@@ -451,6 +469,9 @@
     {/snippet}
     <div bind:this={result}>
       <EarlierTests {lang} {pageState} />
+      {#if failureIsOld}
+        <p class="edited">{m.stale}</p>
+      {/if}
       {#if lastCheck?.blamed}
         {@const { blamed } = lastCheck}
         <ExerciseVerdict
@@ -461,7 +482,7 @@
           exercises={exerciseSet.steps}
           currentNumber={isExam ? 0 : number}
           searching={lastCheck.searching ?? false}
-          stale={!checkIsCurrent}
+          stale={failureIsOld}
           {suspects}
           focused={focusedExercise}
           ongo={(target, line) => pageState.showGap(target, true, line)}
@@ -473,10 +494,10 @@
           {lang}
           {failed}
           methods={exam.rewrite.methods}
-          stale={failed.files !== drafts.files}
+          stale={failureIsOld}
           onmethod={(name) => exam.showMethod(name, true)}
           ongo={(file, line) => pageState.showLine(file, line)}
-          oncause={(opening) => failed.files === drafts.files && workbench.highlightFailure(opening)}
+          oncause={(opening) => !failureIsOld && workbench.highlightFailure(opening)}
           onwatch={() => pageState.showFailedRun(failed)}
         />
       {:else if passed}

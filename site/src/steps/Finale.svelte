@@ -13,7 +13,6 @@
   import type { ExerciseSet, Offer } from './exercises.ts';
   import FinaleVerdict from './FinaleVerdict.svelte';
   import type { FinaleTests } from './finaleTests.svelte.ts';
-  import { findGap } from './folder.ts';
   import { encodeFolderLink } from './link.ts';
   import { exerciseMessages } from './messages.ts';
   import { FINALE_SCENARIO } from './scenarios.ts';
@@ -29,6 +28,12 @@
     /** The runner of the finale's scenario while it is paused at a prompt or at its end. Otherwise undefined. */
     pausedRunner: ScenarioRunner | undefined;
     heading: string;
+    /** The number of lines that the learner wrote. */
+    lineCount: number;
+    /** Whether the cluster runs `files`. */
+    isRunning: boolean;
+    /** Whether the learner passed an exam only with its rewrite. */
+    hasUntestedExams: boolean;
     tests: FinaleTests;
     /** Checks the code in the editor, which shows the details of a failure. */
     oncheck: () => void;
@@ -49,6 +54,9 @@
     isShared,
     pausedRunner,
     heading,
+    lineCount,
+    isRunning,
+    hasUntestedExams,
     tests,
     oncheck,
     codeHref,
@@ -59,10 +67,8 @@
 
   const t = $derived(exerciseMessages(lang));
   const words = $derived(exerciseSet.finale);
-  /** The number of non-blank lines that the learner wrote in all exercises. */
-  const lineCount = $derived(
-    exerciseSet.steps.flatMap((s) => findGap(s, files)?.code.match(/\S.*/g) ?? []).length,
-  );
+  /** Code that doesn't compile can be neither played with nor taken anywhere. */
+  const isUsable = $derived(isShared || tests.verdict?.status !== 'noBuild');
   const prompts = FINALE_SCENARIO.instructions.flatMap((instruction) =>
     'do' in instruction && instruction.ask ? [instruction.ask.text] : [],
   );
@@ -117,12 +123,16 @@
 <header>
   <p class="kind">{isShared ? t.fromLink : t.finale}</p>
   <h2>{heading}</h2>
-  <p>{isShared ? t.whatRaftIs : t.underFire(lineCount)}</p>
-  {#if !isShared}
-    <FinaleVerdict {lang} {words} {tests} {oncheck} />
+  {#if isShared}
+    <p>{t.whatRaftIs}</p>
+  {:else}
+    {#if isUsable}
+      <p>{lineCount > 0 ? t.youWrote(lineCount) : ''}{isRunning ? t.underFire : t.aboutToRun}</p>
+    {/if}
+    <FinaleVerdict {lang} {words} {tests} {hasUntestedExams} {oncheck} />
   {/if}
 </header>
-<ol class="trials">
+<ol class="trials" hidden={!isUsable}>
   {#each t.trials as trial, i (trial)}
     <li class:survived={i < survivedCount} aria-current={i === survivedCount ? 'step' : undefined}>
       <span>{i < survivedCount ? '✓' : i + 1}</span>
@@ -144,7 +154,7 @@
       <a href="../">{t.learnFirst}</a>
     </p>
   </div>
-{:else}
+{:else if isUsable}
   <div class="card">
     {@render describe(words.run)}
     <p class="row">

@@ -12,30 +12,38 @@
     lang: Lang;
     words: FinaleText;
     tests: FinaleTests;
+    /** Whether the learner passed an exam only with its rewrite. */
+    hasUntestedExams: boolean;
     /** Checks the code in the editor, which shows the details of a failure. */
     oncheck: () => void;
   }
-  let { lang, words, tests, oncheck }: Props = $props();
+  let { lang, words, tests, hasUntestedExams, oncheck }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
+  const warning = $derived(tests.verdict?.status === 'noBuild' ? t.noBuild : words.unproven);
+  const reason = $derived(tests.verdict?.reason?.[lang]);
+  // A pass that is known when the finale opens is no news.
+  // svelte-ignore state_referenced_locally
+  const isNews = tests.state !== 'passed';
 </script>
 
 <div class="finale-tests" data-state={tests.state}>
   {#if tests.state === 'failed'}
-    <Announce
-      text={spokenSentences(lang, words.unproven, tests.reason && asSentence(tests.reason[lang]))}
-      isVerdict
-    />
+    <Announce text={spokenSentences(lang, warning, reason)} isVerdict />
     <div class="card wrong">
-      <p>{words.unproven}</p>
-      <p>{t.onlyCopyTested}</p>
-      {#if tests.reason}
-        <p>{asSentence(tests.reason[lang])}</p>
+      <p>{warning}</p>
+      {#if hasUntestedExams}
+        <p>{t.onlyCopyTested}</p>
+      {/if}
+      {#if reason}
+        <p>{tests.verdict?.status === 'noBuild' ? reason : asSentence(reason)}</p>
       {/if}
       <p><button type="button" class="btn" onclick={oncheck}>{t.findMistake}</button></p>
     </div>
   {:else if tests.state === 'passed'}
-    <Announce text={words.passed} isVerdict />
+    {#if isNews}
+      <Announce text={words.passed} isVerdict />
+    {/if}
     <p class="note">✓ {words.passed}</p>
   {:else if tests.state === 'running'}
     <p class="note">

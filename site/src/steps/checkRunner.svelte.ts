@@ -13,6 +13,7 @@ import type { Files, Result } from '../grader/api.ts';
 import type { CourseItem } from '../lesson/curriculum.ts';
 import { failureHighlight } from '../livecluster/model.ts';
 import type { ResultRecorder } from '../workbench/keepVersion.ts';
+import { type Subject, standingOf } from '../workbench/subject.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { selectExamTests, selectTests } from './backgroundTests.svelte.ts';
 import {
@@ -28,10 +29,11 @@ import type { Exercise } from './exercises.ts';
 import { isUntouched } from './folder.ts';
 
 /** The item and the code at the start of a check. */
-interface CheckedCode {
+interface CheckedCode extends Required<Subject> {
   item: CourseItem;
   exercise: Exercise;
-  files: Files;
+  /** The lab parts that an exam tests. */
+  parts: string[];
   /** Whether the code comes from a share link. Checking such code finishes no exercise. */
   isShared: boolean;
   recordResult: ResultRecorder;
@@ -90,11 +92,12 @@ export class CheckRunner {
     if (grading.phase) return;
 
     // Remember the files and the item, because the learner may edit or open another item while the tests run.
-    const { item, exercise } = this.page;
+    const { subject, item, exercise, parts } = this.page;
     const checked = {
+      ...subject,
       item,
       exercise,
-      files: drafts.files,
+      parts,
       isShared: drafts.sharedFiles !== undefined,
       recordResult: this.page.keepRun(),
     };
@@ -139,11 +142,10 @@ export class CheckRunner {
   }
 
   /** Whether the page still shows the checked item. For an exercise, the code must be unchanged too. */
-  private shows({ item, files }: CheckedCode): boolean {
+  private shows(checked: CheckedCode): boolean {
+    const standing = standingOf(checked, this.page.subject);
     return (
-      item === this.page.item &&
-      !this.page.showingFinale &&
-      (this.page.isExam || files === this.page.drafts.files)
+      !this.page.showingFinale && (standing === 'current' || (standing === 'edited' && this.page.isExam))
     );
   }
 
@@ -164,8 +166,13 @@ export class CheckRunner {
 
     // If the learner has started another check meanwhile, that check keeps the screen.
     if (grading.verdict === ownVerdict) grading.verdict = verdict;
-    if (verdict.result.status !== 'passed' && verdict === grading.verdict && this.shows(checked))
-      this.page.lastCheck = ownTestsPassed ? undefined : { ...this.page.lastCheck!, searching: true };
+    if (verdict.result.status !== 'passed') {
+      // The provisional pass goes even after an edit, because undoing that edit would bring it back.
+      const isLastCheck = standingOf(this.page.lastCheck, checked) === 'current';
+      if (ownTestsPassed && isLastCheck && !this.page.lastCheck!.blamed) this.page.lastCheck = undefined;
+      if (!ownTestsPassed && verdict === grading.verdict && this.shows(checked))
+        this.page.lastCheck = { ...this.page.lastCheck!, searching: true };
+    }
     if (ownTestsPassed && verdict.result.status !== 'passed') {
       const blamed = await this.blame(this.failedCheck(checked, verdict));
       this.page.background.reportLateFailure({ exercise, files, blamed }, this.page.drafts.whole);
@@ -185,8 +192,9 @@ export class CheckRunner {
     if (verdict.result.status !== 'passed') return this.showFailure(checked, verdict);
 
     if (!checked.isShared) {
-      this.page.savePass(checked.item);
+      this.page.savePass(checked.item, checked.files);
       if (isExercise) background.stopCovered(checked.exercise.number);
+      else this.page.noteLabPass(checked.parts, checked.files);
     }
     if (isShown) await this.showPass(checked, verdict.result);
   }
@@ -196,7 +204,8 @@ export class CheckRunner {
     if (!this.shows(checked)) return;
 
     const wasShown = this.page.passed;
-    this.page.lastCheck = { files: checked.files, ...(result && { result }) };
+    const { files, selection } = checked;
+    this.page.lastCheck = { files, selection, ...(result && { result }) };
     if (wasShown || !this.page.checkIsCurrent) return;
 
     this.page.workbench.highlight(undefined, false);
@@ -214,7 +223,7 @@ export class CheckRunner {
    * the cause ends. If `provisional` is set, only the exercise's own tests have run, and the search waits for the rest.
    */
   private async showFailure(checked: CheckedCode, verdict: Verdict, provisional = false): Promise<void> {
-    const { files } = checked;
+    const { files, selection } = checked;
     const check = this.failedCheck(checked, verdict);
     const blamed: Blame = { ...(await this.blame(check)), ...(provisional && { provisional }) };
     // Meanwhile, the learner may have opened another item or started another check.
@@ -225,7 +234,7 @@ export class CheckRunner {
 
     const run = provisional ? undefined : blamed.cluster;
     const shownBefore = this.page.lastCheck?.blamed;
-    const preliminary = { files, blamed, verdict, searching: run !== undefined };
+    const preliminary = { files, selection, blamed, verdict, searching: run !== undefined };
     this.page.lastCheck = preliminary;
     // The result card takes space from the editor, so wait for the new layout before scrolling to the mistake.
     await tick();
@@ -243,7 +252,7 @@ export class CheckRunner {
     const withCause = await this.blame({ ...check, explained });
     if (this.page.lastCheck !== preliminary) return;
 
-    this.page.lastCheck = { files, blamed: withCause, verdict };
+    this.page.lastCheck = { files, selection, blamed: withCause, verdict };
     if (withCause.lines.length > 0) this.markMistake(withCause);
   }
 

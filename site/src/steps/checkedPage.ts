@@ -4,6 +4,7 @@ import type { CourseItem } from '../lesson/curriculum.ts';
 import type { ScenarioRequest } from '../livecluster/controller.svelte.ts';
 import type { Drafts } from '../workbench/drafts.svelte.ts';
 import type { ResultRecorder } from '../workbench/keepVersion.ts';
+import type { Subject } from '../workbench/subject.ts';
 import type { Workbench } from '../workbench/workbench.svelte.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import type { BackgroundTests } from './backgroundTests.svelte.ts';
@@ -16,10 +17,8 @@ export interface Layout {
   showResult(): void;
 }
 
-/** The result of a check. */
-export interface CheckResult {
-  /** The files that were checked. */
-  files: Files;
+/** The result of a check, with the files and the item that were checked. */
+export interface CheckResult extends Required<Subject> {
   /** The failure and the exercise that it is attributed to. It is absent if the check passed. */
   blamed?: Blame;
   /** The grading whose runs `blamed` refers to. */
@@ -44,9 +43,9 @@ export interface CheckedPage {
   readonly earlierExercises: Exercise[];
   readonly exercisesSoFar: Exercise[];
   readonly parts: string[];
-  readonly unprovenExams: CourseItem[];
   readonly problemScenario: ScenarioRequest['scenario'];
   readonly successScenario: ScenarioRequest['scenario'] | undefined;
+  readonly subject: Required<Subject>;
   readonly checkIsCurrent: boolean;
   readonly passed: boolean;
   readonly suspects: Exercise[];
@@ -58,7 +57,8 @@ export interface CheckedPage {
   staysOnRecording: boolean;
 
   isDone(item: CourseItem): boolean;
-  savePass(item: CourseItem): void;
+  savePass(item: CourseItem, files: Files): void;
+  noteLabPass(parts: string[], files: Files): void;
   saveRewritePass(item: CourseItem): void;
   keepRun(): ResultRecorder;
   addDraft(files: Files, item: CourseItem): void;

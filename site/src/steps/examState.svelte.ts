@@ -3,7 +3,8 @@
 // the rewrite takes the exam with the exercises' code, which pageState.svelte.ts handles.
 import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
-import type { ExamBrief, Failure, Files, Result } from '../grader/api.ts';
+import type { ExamBrief, Failure, Result } from '../grader/api.ts';
+import type { Subject } from '../workbench/subject.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { type FailedRun, failedRuns } from './blame.ts';
 import type { CheckedPage, Layout } from './checkedPage.ts';
@@ -23,10 +24,8 @@ import { EXAM_SCENARIOS, IDLE_SCENARIO } from './scenarios.ts';
 import { findMethod, isRaftFile, lineAt } from './source.ts';
 
 /** The first failed run of a rewrite's check. */
-export interface RewriteFailure extends FailedRun {
+export interface RewriteFailure extends FailedRun, Required<Subject> {
   brief: ExamBrief;
-  /** The files that were checked. */
-  files: Files;
   /** The exam's methods that were still empty. */
   unwritten: string[];
   /** Whether the search for the failure's cause is still running. */
@@ -151,12 +150,12 @@ export class ExamState {
     if (this.isBegun && isRaftFile(workbench.activeFile)) await workbench.formatFiles([workbench.activeFile]);
     if (grading.phase || drafts.copy !== copy) return;
 
-    const { files } = drafts;
+    const { subject } = page;
     page.notice = '';
     page.lastCheck = undefined;
     this.failed = undefined;
     const recordResult = page.keepRun();
-    await workbench.grade({ lang, seed: 1, lab: 'raft', parts, exam: true }, { files });
+    await workbench.grade({ lang, seed: 1, lab: 'raft', parts, exam: true }, { files: subject.files });
 
     const { verdict } = grading;
     recordResult(grading, verdict?.result.status === 'passed' ? [item.name] : []);
@@ -166,12 +165,12 @@ export class ExamState {
     if (drafts.copy !== copy) return;
 
     const [run] = failedRuns(verdict);
-    if (verdict.result.status === 'passed') await this.showPass(files, verdict.result);
-    else if (run) await this.showFailure(files, run, verdict);
+    if (verdict.result.status === 'passed') await this.showPass(subject, verdict.result);
+    else if (run) await this.showFailure(subject, run, verdict);
   }
 
-  private async showPass(files: Files, result: Result): Promise<void> {
-    this.page.lastCheck = { files, result };
+  private async showPass(subject: Required<Subject>, result: Result): Promise<void> {
+    this.page.lastCheck = { ...subject, result };
     if (!this.page.passed) return;
 
     const scenario = EXAM_SCENARIOS[this.page.item.name];
@@ -185,16 +184,16 @@ export class ExamState {
   }
 
   /** Shows a failure at once, and adds its cause later. An empty method is cause enough. */
-  private async showFailure(files: Files, run: FailedRun, verdict: Verdict): Promise<void> {
+  private async showFailure(subject: Required<Subject>, run: FailedRun, verdict: Verdict): Promise<void> {
     if (this.page.scenarioRequest?.interactive)
       this.page.scenarioRequest = { scenario: IDLE_SCENARIO, interactive: false };
 
     const { copy } = this.page.drafts;
-    const unwritten = findUnwritten(this.rewrite, files);
+    const unwritten = findUnwritten(this.rewrite, subject.files);
     const brief = await this.summarize(run, run.failure, verdict);
     if (this.page.drafts.copy !== copy) return;
 
-    const preliminary = { ...run, brief, files, unwritten, searching: unwritten.length === 0 };
+    const preliminary = { ...run, ...subject, brief, unwritten, searching: unwritten.length === 0 };
     this.failed = preliminary;
     await tick();
     this.layout.showResult();

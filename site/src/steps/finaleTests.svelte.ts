@@ -1,20 +1,23 @@
-// Runs the last tests when the finale opens. An exam's rewrite tests only a copy, so the exercises' own code may not
-// have passed that exam. The tests run in the background, while the learner plays with the cluster.
+// Runs the tests of all exams when the finale opens, unless their verdict on this code is known. The learner's progress
+// proves nothing here: a rewrite tests only a copy, and the code may have changed since it passed an exam. The tests run
+// in the background, while the learner plays with the cluster.
 
 import type { Lang } from '../base/lang.ts';
-import type { Files, Text } from '../grader/api.ts';
+import { type Files, GraderError } from '../grader/api.ts';
+import { type Subject, standingOf } from '../workbench/subject.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { selectExamTests } from './backgroundTests.svelte.ts';
 import { failedRuns } from './blame.ts';
 import type { CheckedPage } from './checkedPage.ts';
+import { type FinaleVerdict, readFinaleVerdict, writeFinaleVerdict } from './finaleVerdicts.ts';
+
+const subjectOf = (files: Files): Required<Subject> => ({ files, selection: 'finale' });
 
 export class FinaleTests {
   /** The finished fraction of the lab's runs. */
   progress = $state(0);
-  /** The description of the first failed run, if there is one. */
-  reason = $state.raw<Text>();
-  private hasFailed = $state(false);
-  private passedFiles = $state.raw<Files>();
+  /** This page's last verdict. The storage may have refused it. */
+  private last = $state.raw<{ subject: Subject; verdict: FinaleVerdict }>();
 
   private readonly page: CheckedPage;
   private readonly lang: Lang;
@@ -24,42 +27,53 @@ export class FinaleTests {
     this.lang = lang;
   }
 
-  /** Whether the exercises' code still has to pass an exam. */
-  readonly areNeeded = $derived.by(() => this.page.unprovenExams.length > 0);
-  /**
-   * The state is 'none' if all exams were passed before the finale opened. The page then claims nothing about the
-   * current code, which may have changed since.
-   */
+  /** The verdict on the page's code, or undefined if the tests still have to run. */
+  readonly verdict = $derived.by(() => {
+    const { files } = this.page.drafts;
+    const isLast = standingOf(this.last?.subject, subjectOf(files)) === 'current';
+    return isLast ? this.last!.verdict : readFinaleVerdict(files);
+  });
   readonly state = $derived.by(() => {
-    if (this.areNeeded) return this.hasFailed ? 'failed' : 'running';
-    return this.passedFiles === this.page.drafts.files ? 'passed' : 'none';
+    if (!this.verdict) return 'running';
+    return this.verdict.status === 'passed' ? 'passed' : 'failed';
   });
 
-  /** Starts the tests, and returns a function that stops them and forgets their result. */
+  /** Stores the verdict of all exams' tests on some code. */
+  record(files: Files, verdict: FinaleVerdict): void {
+    this.last = { subject: subjectOf(files), verdict };
+    writeFinaleVerdict(files, verdict);
+  }
+
+  /** Starts the tests, and returns a function that stops them. */
   start(files: Files): () => void {
     const stop = new AbortController();
     void this.run(files, stop.signal);
     return () => {
       stop.abort();
       this.progress = 0;
-      this.reason = undefined;
-      this.hasFailed = false;
     };
   }
 
   private async run(files: Files, signal: AbortSignal): Promise<void> {
     const { item } = this.page;
-    // There is no verdict if the code doesn't compile, for example. A check in the editor shows such an error.
-    const verdict = await this.grade(files, signal).catch(() => undefined);
-    if (signal.aborted) return;
+    try {
+      const verdict = await this.grade(files, signal);
+      if (signal.aborted) return;
 
-    if (verdict?.result.status === 'passed') {
-      this.passedFiles = files;
-      this.page.savePass(item);
-      return;
+      const passed = verdict.result.status === 'passed';
+      if (passed) this.page.savePass(item, files);
+      this.record(files, {
+        status: passed ? 'passed' : 'failed',
+        reason: passed ? undefined : failedRuns(verdict)[0]?.failure.message,
+      });
+    } catch (e) {
+      if (signal.aborted) return;
+
+      const problem = e instanceof GraderError ? e.response.problems?.[0] : undefined;
+      if (problem) this.record(files, { status: 'noBuild', reason: problem.reason });
+      // An error such as a failed download says nothing about the code, so the next visit tries again.
+      else this.last = { subject: subjectOf(files), verdict: { status: 'failed' } };
     }
-    this.reason = verdict && failedRuns(verdict)[0]?.failure.message;
-    this.hasFailed = true;
   }
 
   /** Runs the tests of all exams, as the page's `checkAfterFinale` does. */

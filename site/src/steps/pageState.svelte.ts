@@ -10,12 +10,21 @@
 // - A scenario (scenarios.ts) is a script for the live cluster. An exercise opens with a scenario that shows its
 //   problem. After a passed check, the learner plays the success scenario, in which the same situation ends well.
 // - The finale follows the last exam. It hides the editor, and lets the learner try to break the finished cluster.
-//   Meanwhile, finaleTests.svelte.ts runs the whole lab, unless the exercises' code has passed every exam.
+//   Meanwhile, finaleTests.svelte.ts runs the whole lab, unless its verdict on this code is known.
 
 import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
 import type { Edit, Files } from '../grader/api.ts';
-import { type CourseItem, finishedItems, hasAllIds, nextItem, rewriteId } from '../lesson/curriculum.ts';
+import {
+  type CourseItem,
+  FINALE_ID,
+  finishedItems,
+  hasPassed,
+  hasReachedFinale,
+  idsToStore,
+  nextItem,
+  rewriteId,
+} from '../lesson/curriculum.ts';
 import { isBackupFile, openBackup } from '../lesson/openBackup.ts';
 import { saveBackup } from '../lesson/saveBackup.ts';
 import { storedProgress } from '../lesson/storedProgress.svelte.ts';
@@ -27,6 +36,7 @@ import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError } from '../workbench/folder.ts';
 import { keepRun, type ResultRecorder } from '../workbench/keepVersion.ts';
 import { codeMessages } from '../workbench/messages.ts';
+import { standingOf } from '../workbench/subject.ts';
 import { versionMessages } from '../workbench/versionMessages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
 import { openZip, saveZip } from '../workbench/zipFile.ts';
@@ -34,6 +44,7 @@ import { BackgroundTests } from './backgroundTests.svelte.ts';
 import { type FailedRun, findSuspects } from './blame.ts';
 import type { CheckedPage, CheckResult, Layout } from './checkedPage.ts';
 import { CheckRunner } from './checkRunner.svelte.ts';
+import { findEarnedItems, findOwnExercises } from './credit.ts';
 import { ExamState } from './examState.svelte.ts';
 import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
 import { FinaleTests } from './finaleTests.svelte.ts';
@@ -108,6 +119,7 @@ export class ExercisePageState implements CheckedPage {
     this.workbench = new Workbench({
       lang,
       source: () => ({ files: this.drafts.files, version: this.drafts.version, lab: EXERCISE_LAB, raft: '' }),
+      selection: () => this.subject.selection,
       write: (file, text) => this.write(file, text),
       run: () => void (this.exam.isOpen ? this.exam.check() : this.checks.run()),
       showError: (text) => (this.notice = text),
@@ -181,29 +193,39 @@ export class ExercisePageState implements CheckedPage {
   private readonly doneItems = $derived.by(() => finishedItems(this.curriculum, this.doneIds));
   /** The exams that the exercises' own code hasn't passed. A passed rewrite proves nothing about that code. */
   readonly unprovenExams = $derived.by(() =>
-    this.items.filter((s) => s.kind === 'exam' && !hasAllIds(s, this.doneIds)),
+    this.items.filter((s) => s.kind === 'exam' && !hasPassed(s, this.doneIds)),
   );
-  /** Whether the finale is available: for a share link, after the last rewrite, or after the last exercise and exam. */
+  /** Whether the finale is available. It always is for a share link. */
   readonly hasFinale = $derived.by(
-    () =>
-      this.drafts.sharedFiles !== undefined ||
-      this.doneIds.has(rewriteId(this.lastItem)) ||
-      this.items.slice(-2).every((s) => this.isDone(s)),
+    () => this.drafts.sharedFiles !== undefined || hasReachedFinale(this.items, this.doneIds),
   );
 
   isDone(item: CourseItem): boolean {
     return this.doneItems.has(item);
   }
 
-  /**
-   * Records an exercise or exam as passed. The earlier exercises are recorded too, because the check also ran their
-   * tests. Passing the last exam also passes the earlier exams.
-   */
-  savePass(item: CourseItem): void {
+  /** Returns the exercises that the learner wrote in `files`. `checked` is an item whose check has just passed. */
+  ownExercises(files: Files, checked?: CourseItem): Exercise[] {
+    const names = [
+      ...[...this.doneItems, checked].map((s) => s?.name),
+      // A later check may end first, and then stops these checks.
+      ...this.background.pending.filter((check) => check.ownTestsPassed).map((check) => check.exercise.name),
+    ];
+    return findOwnExercises(this.exerciseSet.steps, files, (s) => names.includes(s.name));
+  }
+
+  /** Records the learner's own share of the work in `files`, which have passed the check of `item`. */
+  savePass(item: CourseItem, files: Files): void {
     const { items } = this;
-    const upTo = items.slice(0, items.indexOf(item) + 1);
-    const covered = upTo.filter((s) => s.kind === 'step' || s === item || item === this.lastItem);
-    storedProgress.add(covered.flatMap((s) => s.ids));
+    const earned = findEarnedItems(items, item, this.ownExercises(files, item));
+    storedProgress.add(idsToStore(items, earned, this.doneIds));
+    if (item === this.lastItem && !this.hasFinale) storedProgress.add([FINALE_ID]);
+  }
+
+  /** Spares the finale its tests, if `files` have just passed all of them. */
+  noteLabPass(parts: string[], files: Files): void {
+    const coversAll = this.exerciseSet.steps.flatMap((s) => s.exam).every((part) => parts.includes(part));
+    if (coversAll) this.finaleTests.record(files, { status: 'passed' });
   }
 
   /** Records an exam's rewrite as passed. That finishes no exercise, because only the copy was tested. */
@@ -562,8 +584,9 @@ export class ExercisePageState implements CheckedPage {
 
   // The check
 
-  /** Whether the code is unchanged since the last check. */
-  readonly checkIsCurrent = $derived.by(() => this.lastCheck?.files === this.drafts.files);
+  /** The code in the editor, and the item that a check would test. */
+  readonly subject = $derived.by(() => ({ files: this.drafts.files, selection: this.item.name }));
+  readonly checkIsCurrent = $derived.by(() => standingOf(this.lastCheck, this.subject) === 'current');
   readonly passed = $derived.by(() => this.checkIsCurrent && !this.lastCheck?.blamed);
   /** After a failed exam, the exercises that may contain the mistake, most likely first. */
   readonly suspects = $derived.by(() =>

@@ -2,7 +2,7 @@
 import type { Files } from '../grader/api.ts';
 import { parseDraft, readActiveIndex, readDrafts, writeActiveIndex, writeDraft } from './draftStore.ts';
 import { filterFiles, isFiles, isObject, onlyAddsFiles, sameFiles } from './files.ts';
-import { importLabs } from './labBorders.ts';
+import { findWork, importLabs } from './labBorders.ts';
 import { CHANNEL, ConflictError, labSnapshot, load, save } from './labFolder.ts';
 import { readRepairs, repairSnapshot, writeRepair } from './repairs.ts';
 import { type Snapshot, saveBeforeReplacing } from './versions.ts';
@@ -69,12 +69,13 @@ export const replacingSnapshots = ({ labs, repairs }: AllCode): Snapshot[] => [
   ...Object.entries(repairs).map(([name, text]) => repairSnapshot(name, text)),
 ];
 
-/** Returns the scopes in which adopting `code` would replace this browser's code. */
+/** Returns the scopes in which adopting `code` would replace the learner's work. A lab's skeleton is none. */
 export async function findReplaced(code: AllCode, skeletonHashes: readonly number[]): Promise<string[]> {
   const { code: own } = await collectCode();
   const labs = code.labs && importLabs(own.labs ?? {}, code.labs, skeletonHashes);
   const adopted = new Map(replacingSnapshots({ ...code, labs }).map(({ scope, files }) => [scope, files]));
-  return replacingSnapshots(own)
+  const work = findWork(own.labs ?? {}, skeletonHashes);
+  return replacingSnapshots({ ...own, labs: work })
     .filter(({ scope, files }) => !onlyAddsFiles(files, adopted.get(scope) ?? files))
     .map(({ scope }) => scope);
 }

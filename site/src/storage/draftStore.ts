@@ -14,6 +14,9 @@ export function readDrafts(storage: Pick<Storage, 'getItem'> = localStorage): Ma
   return new Map(indexes.map((index) => [index, storage.getItem(`${KEY}/${index}`)!]));
 }
 
+/** Returns the name under which editTimes.ts records the changes of one draft. */
+export const draftScope = (index: number): string => `draft/${index}`;
+
 /** Stores a draft, and returns its JSON. */
 export function writeDraft(index: number, files: Files): string {
   const text = JSON.stringify(files);

@@ -125,6 +125,14 @@ export function hashText(text: string): number {
   return hash >>> 0;
 }
 
+/** Returns the files that the learner has written or changed. Git on Windows changes the line endings of all files. */
+export const findWork = (folder: Files, skeletonHashes: readonly number[]): Files =>
+  filterFiles(folder, (path) => !skeletonHashes.includes(hashText(folder[path]!.replaceAll('\r\n', '\n'))));
+
+/** Reports whether a folder has more of a lab than its skeleton. */
+export const hasBegunLab = (folder: Files, lab: string, skeletonHashes: readonly number[]): boolean =>
+  labsIn(folder, Object.keys(findWork(filesOf(folder, [lab]), skeletonHashes))).includes(lab);
+
 const storeIn = (folder: Files): Files => filterFiles(filesOf(folder, ['kvsrv']), isSource);
 
 /** Reports whether the folder has the skeleton's package kvsrv in another version. */
@@ -154,11 +162,7 @@ export function withOwnStore(files: Files, skeleton: Files, skeletonHashes: read
  * wrote next to such a skeleton are still imported.
  */
 export function importLabs(files: Files, imported: Files, skeletonHashes: readonly number[]): Files {
-  // Git on Windows changes the line endings even of untouched files.
-  const workIn = (folder: Files): Files =>
-    filterFiles(folder, (path) => !skeletonHashes.includes(hashText(folder[path]!.replaceAll('\r\n', '\n'))));
-
-  const written = labsIn(imported, Object.keys(workIn(imported)));
+  const written = labsIn(imported, Object.keys(findWork(imported, skeletonHashes)));
   const kept = labsIn(files).filter((lab) => !written.includes(lab));
   if (kept.length === 0) return imported;
 
@@ -167,7 +171,7 @@ export function importLabs(files: Files, imported: Files, skeletonHashes: readon
 
   const rest = filterFiles(imported, (path) => !replaced.includes(labOf(imported, path) ?? ''));
   const isKvlockNested = Object.keys(merged).some((path) => path.startsWith('kvsrv/lock/'));
-  return { ...merged, ...workIn(isKvlockNested ? nestKvlock(rest) : rest) };
+  return { ...merged, ...findWork(isKvlockNested ? nestKvlock(rest) : rest, skeletonHashes) };
 }
 
 /**

@@ -7,7 +7,7 @@
 
 import type { Files } from '../grader/api.ts';
 import { newId, read, type Transaction, transact } from './database.ts';
-import { isFiles, isObject } from './files.ts';
+import { changedFiles, isFiles, isObject } from './files.ts';
 import { isBackupKey } from './labFolder.stored.ts';
 import { mergeFolders } from './merge.ts';
 import { type Snapshot, withRoom } from './versions.ts';
@@ -30,6 +30,15 @@ export interface SavedFolder {
   recovered?: string[];
 }
 
+/** The unsaved files of a closed tab. */
+interface Backup extends SavedFolder {
+  /**
+   * The earlier text of each file that the tab had changed or removed, or null for a file that it had added. Together
+   * with `files`, it gives the common ancestor for a merge. Earlier releases didn't store it.
+   */
+  before?: Record<string, string | null>;
+}
+
 /** Thrown by `save` if another tab saved after this tab last read the folder. */
 export class ConflictError extends Error {}
 
@@ -49,11 +58,15 @@ const isSavedFolder = (o: unknown): o is SavedFolder =>
 
 /**
  * Writes the unsaved files of a closing tab to localStorage, and reports whether that succeeded. IndexedDB may not
- * finish a write in time, but localStorage is synchronous. The next call to `load` recovers the backup.
+ * finish a write in time, but localStorage is synchronous. The next call to `load` recovers the backup. `saved` has the
+ * files that the tab last read or wrote.
  */
-export function writeUnloadBackup({ recovered, ...backup }: Required<SavedFolder>): boolean {
+export function writeUnloadBackup({ recovered, ...folder }: Required<SavedFolder>, saved: Files): boolean {
+  const before = Object.fromEntries(
+    changedFiles(saved, folder.files).map((name) => [name, saved[name] ?? null]),
+  );
   try {
-    localStorage.setItem(`${NAME}-${backup.by}`, JSON.stringify(backup));
+    localStorage.setItem(`${NAME}-${folder.by}`, JSON.stringify({ ...folder, before } satisfies Backup));
     removeBackups(recovered);
     return true;
   } catch {
@@ -104,9 +117,18 @@ function removeBackups(stamps: string[]): void {
  * Returns the files to save in order to recover a backup, or undefined if the backup's changes are already saved. If
  * another tab saved in the meantime, the backup is merged with that tab's files.
  */
-function recoverFiles(backup: SavedFolder, saved: SavedFolder | undefined): Files | undefined {
+function recoverFiles(backup: Backup, saved: SavedFolder | undefined): Files | undefined {
   if (!saved || isBackupNewer(backup, saved)) return backup.files;
-  return saved.by === backup.by ? undefined : mergeFolders({}, saved.files, backup.files).files;
+  return saved.by === backup.by ? undefined : mergeFolders(ancestorOf(backup), saved.files, backup.files);
+}
+
+/** Returns the files from which a backup's edits began. Without them, every difference counts as a conflict. */
+function ancestorOf({ files, before }: Backup): Files {
+  if (!isObject(before)) return {};
+  const entries = Object.entries({ ...files, ...before });
+  return Object.fromEntries(
+    entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'),
+  );
 }
 
 /**

@@ -2,16 +2,18 @@
 
 import type { Files } from '../grader/api.ts';
 
+/** Returns the files in which a merge has kept the other side of a conflict. */
+export const findConflictCopies = (files: Files): string[] =>
+  Object.keys(files).filter((name) => /\.other\d*\.txt$/.test(name));
+
 /**
  * Performs a three-way merge of whole files, where `before` is the common ancestor of `mine` and `theirs`.
  *
  * If both sides changed a file, both versions are kept, because choosing one would lose work. The version in `mine`
- * keeps the file's name, and the version in `theirs` gets a name such as "raft.go.other.txt". The result `copies`
- * lists these new names.
+ * keeps the file's name, and the version in `theirs` gets a name such as "raft.go.other.txt".
  */
-export function mergeFolders(before: Files, mine: Files, theirs: Files): { files: Files; copies: string[] } {
+export function mergeFolders(before: Files, mine: Files, theirs: Files): Files {
   const files: Files = {};
-  const copies: string[] = [];
   const conflicts: string[] = [];
   for (const name of new Set([...Object.keys(mine), ...Object.keys(theirs)])) {
     const baseText = before[name];
@@ -28,7 +30,6 @@ export function mergeFolders(before: Files, mine: Files, theirs: Files): { files
     let copy = `${name}.other.txt`;
     for (let n = 2; copy in files && files[copy] !== theirs[name]; n++) copy = `${name}.other${n}.txt`;
     files[copy] = theirs[name]!;
-    copies.push(copy);
   }
-  return { files, copies };
+  return files;
 }

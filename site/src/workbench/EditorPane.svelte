@@ -60,7 +60,11 @@
   });
 
   $effect(() => {
-    if (grading.error) announceVerdict(spokenError(host.lang, grading.error));
+    if (!grading.error) return;
+    const problems = grading.error.problems.map((p) =>
+      p.file ? { ...p, file: workbench.shownName(p.file) } : p,
+    );
+    announceVerdict(spokenError(host.lang, { ...grading.error, problems }));
   });
 
   function goTo(file: string, line: number): void {
@@ -173,8 +177,7 @@
       <button type="button" class="link" onclick={() => workbench.load()}>{m.retry}</button>
     </p>
   {/if}
-  {#if grading.error &&
-    (grading.error.problems.length === 0 || grading.graded?.version === host.source().version)}
+  {#if grading.error && (grading.error.problems.length === 0 || workbench.standing === 'current')}
     {@const { title, text } = grading.error}
     <div class="told bad refused">
       <b>{title}</b>
@@ -192,6 +195,7 @@
     findings={checker.findings}
     fixes={host.applyEdits ? checker.fixes : []}
     {origin}
+    nameOf={(file) => workbench.shownName(file)}
     onfix={(fix) => host.applyEdits?.(fix.edits)}
     ongo={goTo}
   >

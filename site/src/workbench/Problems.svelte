@@ -15,6 +15,8 @@
     fixes: readonly Fix[];
     /** Rendered before each error, for example to name the exercise that contains the error. */
     origin?: Snippet<[Problem]> | undefined;
+    /** Returns the name under which the page shows a file. */
+    nameOf: (file: string) => string;
     /** Applies a quick fix. */
     onfix: (fix: Fix) => void;
     /** Opens a line in the editor. */
@@ -22,7 +24,7 @@
     /** The test result. It is less urgent than an error and more urgent than a warning, so it goes between them. */
     children: Snippet;
   }
-  let { lang, problems, findings, fixes, origin, onfix, ongo, children }: Props = $props();
+  let { lang, problems, findings, fixes, origin, nameOf, onfix, ongo, children }: Props = $props();
 
   /** A line such as `time.Sleep(time.Second)` can have the same error twice, and the list shows no columns. */
   const distinct = $derived(new Map(problems.map((p) => [`${p.file}:${p.line} ${p.reason.en}`, p])));
@@ -34,9 +36,11 @@
       <li>
         {@render origin?.(p)}
         {#if p.file && p.line}
-          <button class="link mono-link" onclick={() => ongo(p.file!, p.line!)}>{p.file}:{p.line}</button>
+          <button class="link mono-link" onclick={() => ongo(p.file!, p.line!)}>
+            {nameOf(p.file)}:{p.line}
+          </button>
         {:else if p.file}
-          {p.file}:
+          {nameOf(p.file)}:
         {/if}
         {p.reason[lang]}{#if p.advice}
           <br><small>{p.advice[lang]}</small>

@@ -10,12 +10,14 @@ import { requestPersistentStorage } from '../base/persist.ts';
 import type { Files } from '../grader/api.ts';
 import { newId } from '../storage/database.ts';
 import {
+  draftScope,
   parseDraft,
   readActiveIndex,
   readDrafts,
   writeActiveIndex,
   writeDraft,
 } from '../storage/draftStore.ts';
+import { recordEdit } from '../storage/editTimes.ts';
 import { addedCode, changedFiles, filterFiles } from '../storage/files.ts';
 import { type AnswerFinder, LossGuard } from '../storage/lossGuard.ts';
 import { type Snapshot, saveVersion } from '../storage/versions.ts';
@@ -199,6 +201,7 @@ export class Drafts {
     for (const index of this.unsaved) {
       this.seen.set(index, writeDraft(index, this.all[index]!));
       this.unsaved.delete(index);
+      recordEdit(draftScope(index));
     }
     writeActiveIndex(this.activeIndex);
   }

@@ -14,6 +14,7 @@ import {
 } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import type { CodeMessages } from './messages.ts';
+import { type Subject, standingOf } from './subject.ts';
 import type {
   EarlyCauseFinder,
   GradingInput,
@@ -61,8 +62,10 @@ export class Grading {
   error = $state.raw<GradingError>();
   /** The result of the last search for failures in random scenarios. Running the lab's regular tests clears it. */
   huntResult = $state.raw<HuntResult>();
-  /** The graded code (source files or a compiled module), and the version of the learner's files at that time. */
-  graded = $state.raw<{ subject: GradingInput; version: number }>();
+  /** The graded code: source files or a compiled module. */
+  input = $state.raw<GradingInput>();
+  /** The code and the tests that the results above are about. */
+  subject = $state.raw<Subject>();
   private readonly m: () => CodeMessages;
   private readonly onLoadError: ((e: LoadError) => void) | undefined;
 
@@ -92,7 +95,7 @@ export class Grading {
    * Clears the previous results, and runs the callback `work`. If the callback throws, the field `error` describes the
    * exception. Returns false if the learner cancels.
    */
-  private async track(input: GradingInput, version: number, work: () => Promise<void>): Promise<boolean> {
+  private async track(input: GradingInput, subject: Subject, work: () => Promise<void>): Promise<boolean> {
     this.races = undefined;
     this.earlyRun = -1;
     this.verdict = undefined;
@@ -101,7 +104,8 @@ export class Grading {
     this.runs = [];
     this.traces = new Map();
 
-    this.graded = { subject: input, version };
+    this.input = input;
+    this.subject = subject;
     this.phase = 'check';
     this.total = 0;
     this.done = 0;
@@ -135,29 +139,27 @@ export class Grading {
    * Starts a hunt, which runs random scenarios to find a failure. If the previous hunt of the same code found nothing,
    * this hunt continues with the next scenario. Returns false if the learner cancels.
    */
-  hunt(
-    workerPool: WorkerPool,
-    input: GradingInput,
-    selection: TestSelection,
-    version: number,
-  ): Promise<boolean> {
-    const resumes = this.huntResult && !this.huntResult.found && this.graded?.version === version;
+  hunt(workerPool: WorkerPool, selection: TestSelection, subject: Required<Subject>): Promise<boolean> {
+    const input = { files: subject.files };
+    const resumes =
+      this.huntResult && !this.huntResult.found && standingOf(this.subject, subject) === 'current';
     const from = resumes ? this.huntResult!.scenarios : 0;
     this.huntResult = undefined;
-    return this.track(input, version, async () => {
+    return this.track(input, subject, async () => {
       this.huntResult = await workerPool.hunt(input, selection, from, this.progressListener);
     });
   }
 
-  /** Runs the selected tests. Returns false if the learner cancels. */
+  /** Runs the selected tests, which the page knows as `choice`. Returns false if the learner cancels. */
   run(
     workerPool: WorkerPool,
     input: GradingInput,
     selection: TestSelection,
-    version: number,
+    choice: Subject['selection'],
   ): Promise<boolean> {
     if (!selection.scenario) this.huntResult = undefined;
-    return this.track(input, version, () => this.grade(workerPool, input, selection));
+    const subject = { selection: choice, ...('files' in input && { files: input.files }) };
+    return this.track(input, subject, () => this.grade(workerPool, input, selection));
   }
 
   private async grade(workerPool: WorkerPool, input: GradingInput, selection: TestSelection): Promise<void> {

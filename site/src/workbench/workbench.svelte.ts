@@ -28,6 +28,7 @@ import { fixImports } from './fixImports.ts';
 import { Grading } from './grading.svelte.ts';
 import { type CodeMessages, codeMessages } from './messages.ts';
 import { toUtf8Offset } from './offsets.ts';
+import { type Subject, standingOf } from './subject.ts';
 import type { GradingInput, TestSelection, WorkerPool } from './workerPool.ts';
 
 /** The interface that a page implements for its Workbench. Omitting an optional member disables that feature. */
@@ -35,12 +36,16 @@ export interface WorkbenchHost {
   lang: Lang;
   /** Returns the learner's current files. */
   source(): SourceSnapshot;
+  /** Identifies the tests that `run` would run now. */
+  selection(): Subject['selection'];
   /** Stores the new text of a file after an edit. */
   write(file: string, text: string): void;
   /** Runs the tests. */
   run(): void;
   /** Shows an error message outside the editor. */
   showError(text: string): void;
+  /** Returns the name under which the page shows a file. The default is its path. */
+  shownName?(file: string): string;
   /** Opens a file at a line. If `focus` is true, the editor also takes the keyboard focus. */
   goTo?(file: string, line: number, focus: boolean): void;
   /** Starts renaming the identifier at a UTF-16 offset in the open file. */
@@ -99,12 +104,24 @@ export class Workbench {
     );
   }
 
+  /** The page's present code and tests. */
+  readonly subject = $derived.by(() => ({
+    files: this.host.source().files,
+    selection: this.host.selection(),
+  }));
+  /** Whether the results in `grading` are about the page's present code and tests. */
+  readonly standing = $derived.by(() => standingOf(this.grading.subject, this.subject));
+
   /** A progress message for the running download, or '' if there is none. */
   get downloadStatus(): string {
     const { fetching } = this.downloads;
     if (!fetching) return '';
     const message = fetching.what === 'editor' ? this.m.downloadEditor : this.m.downloadTools;
     return message(formatMegabytes(fetching.done), formatMegabytes(fetching.total));
+  }
+
+  shownName(file: string): string {
+    return this.host.shownName?.(file) ?? file;
   }
 
   /** Creates the editor and starts the downloads. Returns a function that destroys the editor and the web workers. */
@@ -240,7 +257,7 @@ export class Workbench {
     const { grading, downloads } = this;
     // The grading takes over the rehearsal's build and runs if it can use them.
     this.stopRehearsal();
-    const completed = await grading.run(downloads.workerPool!, input, selection, this.host.source().version);
+    const completed = await grading.run(downloads.workerPool!, input, selection, this.host.selection());
 
     // Grading source files downloads the compiler if necessary, so the compiler is available now.
     if (grading.verdict && 'files' in input) {
@@ -288,7 +305,7 @@ export class Workbench {
       const problems = await workerPool.check(files, lab, raft).catch(() => []);
       const problem = problems.find((p) => p.file === activeFile && p.line) ?? syntaxError;
       editor.goToLine(problem.line ?? 1);
-      host.showError(`${activeFile}:${problem.line}: ${problem.reason[host.lang]}`);
+      host.showError(`${this.shownName(activeFile)}:${problem.line}: ${problem.reason[host.lang]}`);
     }
   }
 

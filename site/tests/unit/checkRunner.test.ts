@@ -47,6 +47,8 @@ function fakePage(files = solvedFolder(exerciseSet, 7)) {
     earlierExercises: steps.slice(0, 6),
     exercisesSoFar: steps.slice(0, 7),
     drafts: { files, whole: files },
+    subject: { files, selection: 'step 7' },
+    noteLabPass: ignore,
     suspects: [],
     keepRun: () => ignore,
     lastCheck: undefined as CheckedPage['lastCheck'],
@@ -120,6 +122,17 @@ test('a late failure outlasts a cancelled check, and that code gets no provision
   await check();
   assert.ok(background.lateFailureOf(page.drafts.files));
   assert.deepEqual(selections.at(-1), allTests);
+});
+
+test('a late failure ends the provisional pass, even if the learner has edited the code meanwhile', async () => {
+  const { page, check, endSecondStage } = fakePage();
+  Object.assign(page, { passed: true });
+  await check();
+  assert.ok(page.lastCheck);
+
+  page.subject = { ...page.subject, files: edited(page.subject.files, 'raft/raft.go', /^/, '// edited\n') };
+  await endSecondStage('failed');
+  assert.equal(page.lastCheck, undefined);
 });
 
 test('an exam’s pass leaves an exercise’s unfinished tests running', async () => {

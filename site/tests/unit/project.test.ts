@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { pathForImport } from '../../src/code/labFiles.ts';
 import type { Files } from '../../src/grader/api.ts';
 import { resetLab } from '../../src/storage/labBorders.ts';
-import { load, save } from '../../src/storage/labFolder.ts';
+import { load, save, writeUnloadBackup } from '../../src/storage/labFolder.ts';
 import { fakeBrowser } from './fakeBrowser.ts';
 
 const { Project } = await import('../../src/code/project.svelte.ts');
@@ -129,4 +129,15 @@ test('a tab that recovered another tab’s backup doesn’t delete that tab’s 
 
   const texts = Object.values((await load())!.files);
   for (const text of ['newer work', 'other work']) assert.ok(texts.includes(text), `${text} in ${texts}`);
+});
+
+test('a closed tab’s last edit is merged with another tab’s edit of a different file', async () => {
+  fakeBrowser();
+  const saved = { 'client.go': 'old', 'server.go': 'old', 'gone.go': 'old' };
+  const revision = await save({ files: saved, revision: 0 });
+  await save({ files: { ...saved, 'server.go': 'open tab' }, revision });
+
+  const files = { 'client.go': 'closed tab', 'server.go': 'old', 'new.go': 'closed tab' };
+  writeUnloadBackup({ files, revision, by: 'closed', change: 1, recovered: [] }, saved);
+  assert.deepEqual((await load())!.files, { ...files, 'server.go': 'open tab' });
 });

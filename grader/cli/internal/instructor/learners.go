@@ -143,9 +143,12 @@ func readLearner(data []byte) (l learner, ok bool) {
 func countExercises(done []string) (exercises, exams int) {
 	has := func(id string) bool { return slices.Contains(done, id) }
 	for _, e := range steps.All() {
-		// A pass also finishes all earlier exercises, because its tests run their code too.
+		// A pass also finishes all earlier exercises, because its tests run their code too. It doesn't if the learner
+		// has skipped some of them.
 		if has("steps/" + e.Name) {
 			exercises = e.Number
+		} else if has("steps/only/" + e.Name) {
+			exercises++
 		}
 		if len(e.Exam) == 0 {
 			continue
@@ -155,7 +158,7 @@ func countExercises(done []string) (exercises, exams int) {
 		if passed {
 			exercises = e.Number
 		}
-		if passed || has("rewrites/"+e.Exam[0]) {
+		if passed || has("exams/only/"+e.Exam[0]) || has("rewrites/"+e.Exam[0]) {
 			exams++
 		}
 	}
