@@ -15,16 +15,20 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 )
 
-// judgeRepair implements the JavaScript function repair(outcomes, file). It decides whether a server of the bug clinic
-// is repaired. The arguments are the outcomes of the whole Raft lab, and the path of the learner's file. The
-// module must be open as an exam. The result's `run` is the index of the failed run in a.watchableRuns(), or -1 if no
-// replay would show a failure.
+// judgeRepair implements the JavaScript function repair(outcomes, task). It decides whether a server of the bug clinic
+// is repaired. The arguments are the outcomes that repair.Judge needs, and the JSON of a repair.Task. The module must
+// be open as an exam. The result's `run` is the index of the failed run in a.watchableRuns(), or -1 if no replay would
+// show a failure.
 func (a *app) judgeRepair(args []js.Value) (any, error) {
 	res, err := a.verdictOf(args[0].String())
 	if err != nil {
 		return nil, err
 	}
-	verdict, err := repair.Judge(context.Background(), a.program, res, args[1].String(), grader.Options{Workers: 1})
+	var task repair.Task
+	if err := json.Unmarshal([]byte(args[1].String()), &task); err != nil {
+		return nil, fmt.Errorf("the task: %w", err)
+	}
+	verdict, err := repair.Judge(context.Background(), a.program, res, task, grader.Options{Workers: 1})
 	if err != nil {
 		return nil, err
 	}

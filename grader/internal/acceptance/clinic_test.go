@@ -5,18 +5,21 @@ package acceptance
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"os"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/explain/runlog"
 	"github.com/raftlab/raftlab/grader/internal/learn/casestudy"
@@ -227,7 +230,7 @@ func checkRepair(t *testing.T, c clinic.Case, code, want string) {
 	}
 
 	file := "raft/" + c.Name + ".go"
-	v, err := repair.Judge(t.Context(), program, res, file, grader.Options{})
+	v, err := repair.Judge(t.Context(), program, res, repair.Task{File: file, Test: c.Test}, grader.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -247,6 +250,49 @@ func checkRepair(t *testing.T, c clinic.Case, code, want string) {
 		if line.File != file {
 			t.Errorf("the cause quotes the hidden line %s", line.Place())
 		}
+	}
+}
+
+// A failed repair is explained with the learner's own lines, and with no line if the hidden code panics later.
+func TestClinicExplainsFailedRepairs(t *testing.T) {
+	t.Parallel()
+	const vote = "rf.votedFor = args.CandidateID\nreply.VoteGranted = true\n"
+	for _, tc := range []struct {
+		name       string
+		number     int
+		test, code string
+		wantFocus  string // the line that the editor opens
+		wantsNeeds bool
+	}{
+		{"panic in a hidden helper", 4, "", "_ = rf.entry(5).Term\n" + vote, "raft/04-forgotten-vote.go:19", false},
+		{"deadlock", 4, "", "rf.mu.Lock()\n" + vote, "raft/04-forgotten-vote.go:19", false},
+		{"commitIndex below the snapshot", 11, "compaction/walk", "rf.commitIndex = 0\n", "", true},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			c := clinicCases(t)[tc.number-1]
+			code := editCase(t, c, c.Broken+"\n", tc.code)
+			task := repair.Task{File: "raft/" + c.Name + ".go", Test: c.Test, Needs: c.Needs}
+			c.Test = cmp.Or(tc.test, c.Test)
+			s := clinicSetup(t, c, code)
+			s.WithScripts = true
+			program := s.mustBuild(t)
+			res, err := grader.Grade(t.Context(), program, s.spec(), grader.Options{})
+			if err != nil || res.Status != grader.Failed {
+				t.Fatalf("%s must fail (%v)", c.Test, err)
+			}
+			v, err := repair.Judge(t.Context(), program, res, task, grader.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			o := opening.Of(v.Failed.Failure)
+			if got := opening.Focus(v.Failed.Failure, o.Code); got != tc.wantFocus {
+				t.Errorf("the explanation points to %q, expected %q", got, tc.wantFocus)
+			}
+			if got := slices.Contains(o.Notes, c.Needs); got != tc.wantsNeeds {
+				t.Errorf("the notes %v have the needs of the hidden code: %t, expected %t", o.Notes, got, tc.wantsNeeds)
+			}
+		})
 	}
 }
 

@@ -25,7 +25,7 @@
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import LogButton from '../workbench/LogButton.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
-  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, type Study } from './cases.ts';
+  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, reindent, type Study } from './cases.ts';
   import EventChoice from './EventChoice.svelte';
   import { clinicMessages } from './messages.ts';
   import RepairHints from './RepairHints.svelte';
@@ -84,17 +84,24 @@
    * fix again also counts as a change and resets the editor.
    */
   let chosen = $state.raw<{ fix: Fix } | null>(null);
-  /** The result of the last check of the learner's code, if the case's own test passed. */
+  /** The result of the last check of the learner's code. A pass goes when that code changes. */
   let repair = $state.raw<CheckedRepair>();
+  /** Whether the code has changed since the failed run in `repair`. */
+  let isEdited = $state(false);
+  /** The check that the page has presented last. An edit or its undo doesn't present it again. */
+  let presented: CheckedRepair | undefined;
+  /** Whether the first question was answered before this visit. It then has no marked choice. */
+  let wasPropertyAnswered = $state(false);
   /** Whether to show the failing run even if the case is solved, or there is a run of the learner's code. */
   let revisitingBug = $state(false);
-  const showsBug = $derived((!repaired && !repair) || revisitingBug);
   let details = $state(false);
 
   // `editing` and `replayedRepair` are the conditions under which the markup imports RepairEditor and RepairedRun.
   // Both must be $derived. When Astro prerenders the page, plain $state is a constant, so the build would remove the
   // imports as dead code, together with the components' styles.
   const editing = $derived((causeAnswered && !wasRepaired) || wanted !== null || chosen !== null);
+  // The tick of a solved case says nothing about the code in the editor.
+  const showsBug = $derived(revisitingBug || (!repair && (editing || !repaired)));
   const replayedRepair = $derived(showsBug ? undefined : repair);
 
   const message = $derived(study.ending[lang]);
@@ -160,9 +167,13 @@
   }
 
   /** Shows the result of a check. A case that was solved before stays solved, whatever the result. */
-  async function onRepairChecked(checked: CheckedRepair | undefined): Promise<void> {
-    repair = checked;
-    revisitingBug = !checked;
+  async function onRepairChecked(checked: CheckedRepair | undefined, isCurrent: boolean): Promise<void> {
+    repair = isCurrent || !checked?.repaired ? checked : undefined;
+    isEdited = !isCurrent;
+    if (checked === presented) return;
+
+    presented = checked;
+    revisitingBug = false;
     if (!checked?.repaired) return;
 
     storedProgress.markDone('clinic', name);
@@ -176,6 +187,7 @@
   onMount(() => {
     mounted = true;
     wasRepaired = repaired;
+    wasPropertyAnswered = propertyAnswered;
     fetchGzippedText(runUrl)
       .then(JSON.parse)
       .then(
@@ -225,6 +237,11 @@
           {lang}
           onanswer={(right) => right && void reveal(() => eventHeading)}
         />
+        {#if wasPropertyAnswered}
+          <p class="answer">
+            <b>{m.answer}</b>{@html renderInlineMarkdown(properties[clinicCase.property]![lang])}
+          </p>
+        {/if}
       </section>
       {#if propertyAnswered}
         <section class="task" aria-labelledby="event" data-events>
@@ -265,6 +282,11 @@
         <section class="question" data-rule bind:this={ruleSection}>
           <p class="kind">{m.rule} · {m.paper(clinicCase.section)}</p>
           <p><strong>{@html renderInlineMarkdown(clinicCase.rule[lang])}</strong></p>
+          {#if wasRepaired}
+            {@const fix = clinicCase.fixes.find((f) => f.correct)!}
+            <p class="answer"><b>{m.oneRepair}</b>{@html renderInlineMarkdown(fix.why[lang])}</p>
+            <pre class="fix"><code>{reindent(fix.code)}</code></pre>
+          {/if}
           <a class="btn now" href={nextHref}>{name.startsWith('20') ? m.all : m.next}</a>
         </section>
       {/if}
@@ -327,7 +349,7 @@
 {/snippet}
 
 {#snippet fixTools()}
-  <b class="which">{repair?.repaired ? `✓ ${m.withFix}` : m.withChange}</b>
+  <b class="which">{repair?.repaired ? `✓ ${m.withFix}` : isEdited ? m.beforeEdit : m.withChange}</b>
   <button type="button" onclick={() => (revisitingBug = true)}>{m.watchBug}</button>
 {/snippet}
 
@@ -338,7 +360,7 @@
 {#snippet solved(status: string)}
   <div class="solved">
     <span class="tick" aria-hidden="true">✓</span>
-    <b>{m.passes}</b>
+    <b>{repair ? m.passes : m.solvedEarlier}</b>
     {#if status}
       <p>{status}</p>
     {/if}
@@ -374,6 +396,13 @@
     padding-inline-start: 0.6rem;
     border-inline-start: 3px solid var(--now);
   }
+  .fix {
+    margin-block-end: 0.7rem;
+    font-size: var(--s1);
+    overflow-wrap: anywhere;
+    white-space: pre-wrap;
+  }
+  .answer,
   .repair-it {
     margin-block-start: 0.7rem;
   }

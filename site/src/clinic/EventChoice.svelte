@@ -42,6 +42,17 @@
   }
 </script>
 
+<!-- In the text's font, the spaces of a list such as [1 1 1] are hard to see. -->
+{#snippet withLists(text: string)}
+  {#each text.split(/(\[[\d ]+\])/) as piece, i (i)}
+    {#if i % 2 === 1}
+      <code>{piece}</code>
+    {:else}
+      {piece}
+    {/if}
+  {/each}
+{/snippet}
+
 <div bind:this={root}>
   <p>{m.moment}</p>
   <ol>
@@ -61,9 +72,11 @@
         </button>
         {#if open === i}
           <div class="details">
-            <p class="facts" tabindex="-1">{event.facts.map((fact) => fact[lang]).join(m.between)}</p>
+            <p class="facts" tabindex="-1">
+              {@render withLists(event.facts.map((fact) => fact[lang]).join(m.between))}
+            </p>
             {#if !isAnswer && (found || tried.includes(i))}
-              <p class="response" tabindex="-1">{event.response[lang]}</p>
+              <p class="response" tabindex="-1">{@render withLists(event.response[lang])}</p>
             {:else if !found}
               <button type="button" class="submit" onclick={() => submit(i)}>{m.submit}</button>
             {/if}

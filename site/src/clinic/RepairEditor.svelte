@@ -7,12 +7,15 @@
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import shortArchive from '../../../labs/clinic/server/short.txtar?raw';
   import Announce from '../base/Announce.svelte';
+  import type { Print } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Failure, Files } from '../grader/api.ts';
   import { CancelledError } from '../grader/workerClient.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import type { BriefFailure } from '../player/decodedRun.ts';
   import FailureView from '../player/FailureView.svelte';
+  import { formatSeconds } from '../player/format.ts';
+  import { reportMessages } from '../player/reportMessages.ts';
   import { bareFailure } from '../workbench/bareFailure.ts';
   import EditorPane from '../workbench/EditorPane.svelte';
   import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
@@ -20,12 +23,11 @@
   import { codeMessages } from '../workbench/messages.ts';
   import type { Panes } from '../workbench/panes.svelte.ts';
   import RepairVersions from '../workbench/RepairVersions.svelte';
-  import { type LogSource, logOfRun } from '../workbench/runLog.ts';
+  import { logOfRun } from '../workbench/runLog.ts';
   import { spokenFailure, spokenSentences } from '../workbench/spokenVerdict.ts';
   import { StoredRepair } from '../workbench/storedRepair.svelte.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
-  import type { Verdict } from '../workbench/workerPool.ts';
   import type { Case, CheckedRepair, Fix } from './cases.ts';
   import { clinicMessages } from './messages.ts';
   import { RepairCheck } from './repairCheck.svelte.ts';
@@ -41,8 +43,8 @@
     chosen: { fix: Fix } | null;
     /** The line that the learner wants to edit, if any. Each new value moves the focus there. */
     wanted: { line: number } | null;
-    /** Called with undefined when a check starts, and with the result if the check's second stage finishes. */
-    onchecked: (repair: CheckedRepair | undefined) => void;
+    /** Called whenever the last check's result changes, or whether it is about the editor's code. */
+    onchecked: (repair: CheckedRepair | undefined, isCurrent: boolean) => void;
   }
   let { lang, panes, name, clinicCase, chosen, wanted, onchecked }: Props = $props();
 
@@ -70,31 +72,30 @@
   const workbench = new Workbench({
     lang,
     source: () => ({ files: files(), version, lab: 'raft', raft: '' }),
+    selection: () => name,
     write: (_, text) => {
       stored.write(text);
       markChanged();
     },
     run: () => void runTest(),
+    shownName: (path) => (path === file ? clinicCase.file : path),
     showError: (text) => (errorText = text),
   });
   const { downloads, grading } = workbench;
   // svelte-ignore state_referenced_locally
   const check: RepairCheck = new RepairCheck(workbench, clinicCase, file);
-  const repaired = $derived(check.verdict !== undefined && !check.verdict.failed);
-  /** The index of the first failed run of the case's own test, or -1. */
-  const ownFailedRun = $derived(grading.outcomes.findIndex((o) => o?.failure));
-  const ownFailure = $derived(grading.outcomes[ownFailedRun]?.failure);
-  /** The run that belongs to check.verdict. */
-  let checked = $state.raw<CheckedRepair>();
-  /** Whether the code is unchanged since it was graded. */
-  const verdictIsCurrent = $derived(grading.graded?.version === version);
+  const { result } = $derived(check);
+  const isCurrent = $derived(workbench.standing === 'current');
+  const repaired = $derived(isCurrent && result?.repaired);
+  /** The first failure of the case's own test. */
+  const ownFailure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
   /** The proposed fix that the editor's code matches exactly, if any. Its explanation appears with the verdict. */
   const matchingFix = $derived(clinicCase.fixes.find((f) => code === withFix(f.code)));
 
   function markChanged(): void {
     errorText = '';
     version++;
-    check.reset();
+    check.stop();
   }
 
   function showStoredCode(): void {
@@ -112,11 +113,8 @@
     if (!downloads.workerPool || grading.phase) return;
 
     errorText = '';
-    checked = undefined;
-    onchecked(undefined);
     try {
-      checked = await check.run(files(), lang, keepRun(stored.snapshot, clinicCase.test));
-      if (checked) onchecked(checked);
+      await check.run(files(), lang, keepRun(stored.snapshot, clinicCase.test));
     } catch (e) {
       errorText = e instanceof CancelledError ? cm.cancelled : String(e);
     }
@@ -128,14 +126,15 @@
     if (!isOwn || (await keepOrAsk(() => stored.snapshot, reason, lang))) workbench.editor.replace(text);
   }
 
-  /** Keeps only the cause and the first hint of a failure, and gives the cause's lines the editor's file name. */
+  /** Keeps only the notes, the cause and the first hint of a failure, and gives its lines the editor's file name. */
   function inEditor({
-    opening: { message, cause, code: quotes = [], proven = false },
+    opening: { message, notes = [], cause, code: quotes = [], proven = false },
     hints,
   }: Failure): BriefFailure {
     return {
       opening: {
         message,
+        notes,
         proven,
         code: quotes.map((q) => ({
           ...q,
@@ -152,18 +151,6 @@
     workbench.highlightFailure(line?.file === file ? { ...rest, line } : rest);
   }
 
-  const logOptions = $derived({ lang, onlyFile: { path: file, name: clinicCase.file } });
-
-  function checkedLog({ program, run }: CheckedRepair): LogSource {
-    return logOfRun(program, run, logOptions);
-  }
-
-  /** The page shows only the message of this failure, so its log has no cause and no evidence either. */
-  function ownFailureLog(verdict: Verdict, { time, message }: Failure): LogSource {
-    const run = { name: clinicCase.test, index: ownFailedRun, outcome: grading.outcomes[ownFailedRun]! };
-    return logOfRun(verdict, run, { ...logOptions, shownFailure: Promise.resolve({ time, message }) });
-  }
-
   function scrollIntoView(card: Element): void {
     card.scrollIntoView({ block: 'nearest' });
   }
@@ -171,7 +158,12 @@
   onMount(() => {
     workbench.showFile(file, code);
     workbench.restoreCursor();
-    return () => check.reset();
+    return () => check.stop();
+  });
+
+  $effect(() => {
+    const [repair, current] = [result, result !== undefined && isCurrent];
+    untrack(() => onchecked(repair, current));
   });
 
   $effect(() => {
@@ -226,46 +218,68 @@
         <!-- Some screen readers announce each change of a progress bar. -->
         <p><progress value={check.progress} aria-hidden="true"></progress> {m.checkingOthers}</p>
       </div>
-    {:else if check.verdict?.failed}
-      {@const { part, name: test, failure } = check.verdict.failed}
-      <Announce
-        text={spokenFailure(lang, check.verdict.headline[lang], inEditor(failure).opening)}
-        isVerdict
-      />
-      <div class="card wrong" data-verdict="failed" {@attach scrollIntoView}>
-        <h2>{check.verdict.headline[lang]} <code>{part}/{test}</code></h2>
+    {:else if check.searching && ownFailure}
+      <div class="card wrong" data-verdict="searching" {@attach scrollIntoView}>
+        <h2>{m.stillFails}</h2>
+        <FailureView {lang} failure={bareFailure(ownFailure)} searching />
+      </div>
+    {:else if result?.verdict.failed}
+      {@const { headline } = result.verdict}
+      {@const { part, name: test, failure } = result.verdict.failed}
+      <Announce text={spokenFailure(lang, headline[lang], inEditor(failure).opening)} isVerdict />
+      <div
+        class="card"
+        class:wrong={isCurrent}
+        data-verdict={isCurrent ? 'failed' : 'edited'}
+        {@attach scrollIntoView}
+      >
+        {#if isCurrent}
+          <h2>{headline[lang]} <code>{part}/{test}</code></h2>
+          {@render fixExplanation()}
+        {:else}
+          <p class="edited">{cm.stale}</p>
+        {/if}
         <FailureView
           {lang}
           failure={inEditor(failure)}
           ongo={(_, line) => workbench.editor.goToLine(line)}
           oncause={() => highlight(failure)}
         />
-        {#if checked && check.verdict.outcome}
-          {@render logButton(checkedLog(checked))}
+        {#if failure.prints}
+          {@render prints(failure.prints)}
+        {/if}
+        {#if result.verdict.outcome}
+          {@render logButton(result)}
         {/if}
       </div>
-    {:else if check.verdict}
-      <Announce text={check.verdict.headline[lang]} isVerdict />
-      <div class="card passed" data-verdict="passed" {@attach scrollIntoView}>
-        <h2>{check.verdict.headline[lang]}</h2>
-        {@render fixExplanation()}
-        {#if checked}
-          {@render logButton(checkedLog(checked))}
-        {/if}
-      </div>
-    {:else if grading.verdict && ownFailure && verdictIsCurrent && !grading.phase}
-      <Announce text={spokenFailure(lang, m.stillFails, bareFailure(ownFailure).opening)} isVerdict />
-      <div class="card wrong" data-verdict="failed" {@attach scrollIntoView}>
-        <h2>{m.stillFails}</h2>
-        <FailureView {lang} failure={bareFailure(ownFailure)} />
-        {@render fixExplanation()}
-        {@render logButton(ownFailureLog(grading.verdict, ownFailure))}
-      </div>
+    {:else if result}
+      <Announce text={result.verdict.headline[lang]} isVerdict />
+      {#if isCurrent}
+        <div class="card passed" data-verdict="passed" {@attach scrollIntoView}>
+          <h2>{result.verdict.headline[lang]}</h2>
+          {@render fixExplanation()}
+          {@render logButton(result)}
+        </div>
+      {/if}
     {/if}
   </div>
 </EditorPane>
 
-{#snippet logButton(source: LogSource)}
+{#snippet prints(lines: Print[])}
+  {@const title = reportMessages(lang).prints}
+  <details open>
+    <summary>{title}</summary>
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <pre
+      tabindex="0"
+      role="group"
+      aria-label={title}
+    >{lines.map((p) => `${formatSeconds(p.time)} s  S${p.server}  ${p.text}`).join('\n')}</pre>
+  </details>
+{/snippet}
+
+{#snippet logButton({ program, run }: CheckedRepair)}
+  {@const source = logOfRun(program, run, { lang, onlyFile: { path: file, name: clinicCase.file } })}
   <div class="actions"><LogButton {lang} {source} /></div>
 {/snippet}
 
@@ -274,3 +288,10 @@
     <p>{@html renderInlineMarkdown(matchingFix.why[lang])}</p>
   {/if}
 {/snippet}
+
+<style>
+  pre {
+    overflow: auto;
+    font-size: var(--s1);
+  }
+</style>

@@ -31,6 +31,8 @@ export interface Case {
   broken: string;
   /** The proposed replacements for `broken`. Exactly one is correct. */
   fixes: Fix[];
+  /** The state that the hidden code needs from the learner's function. It explains a panic in that code. */
+  needs?: Text;
   /** The section of the Raft paper that states the broken rule. */
   section: string;
   /** The rule of Raft that the bug breaks. It is the first hint, and is shown once the case is solved. */
@@ -62,7 +64,7 @@ export interface Study {
   hints: Text[];
 }
 
-/** A repair that passed the case's test and has run the whole lab, with everything needed to play one of its runs. */
+/** A repair that has its verdict, with everything needed to play one of its runs. */
 export interface CheckedRepair {
   repaired: boolean;
   /** The run that shows the remaining mistake, or the case's own run if the server is repaired. */

@@ -1,8 +1,10 @@
 // Checks the learner's repair of a case in two stages, like the check of an exercise:
 //
 // 1. The case's own test runs while the learner waits. Its result appears at once.
-// 2. If it passes, the lab's other tests run in the background. The Go package grader/internal/learn/repair
-//    then decides whether the server is repaired, as it does for `grade clinic`.
+// 2. If it passes, the lab's other tests run in the background.
+//
+// The Go package grader/internal/learn/repair then decides whether the server is repaired, as it does for
+// `grade clinic`, and explains a failure of either stage.
 import type { Lang } from '../base/lang.ts';
 import type { Failure, Files, Outcome, Text } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
@@ -24,14 +26,16 @@ export interface RepairVerdict {
 export class RepairCheck {
   /** The finished fraction of the second stage, or undefined unless that stage is running. */
   progress = $state<number>();
-  /** The result of the second stage for the code in the editor. */
-  verdict = $state.raw<RepairVerdict>();
+  /** Whether the case's own test has failed, and the search for the cause is running. */
+  searching = $state(false);
+  /** The last finished check. Its subject is that of the workbench's grading. */
+  result = $state.raw<CheckedRepair & { verdict: RepairVerdict }>();
 
   private readonly workbench: Workbench;
   private readonly clinicCase: Case;
   /** The path of the learner's file. */
   private readonly file: string;
-  private stop = new AbortController();
+  private stopper = new AbortController();
 
   constructor(workbench: Workbench, clinicCase: Case, file: string) {
     this.workbench = workbench;
@@ -39,60 +43,72 @@ export class RepairCheck {
     this.file = file;
   }
 
-  /** Stops the second stage, and forgets its result. Call it when the code changes. */
-  reset(): void {
-    this.stop.abort();
-    this.stop = new AbortController();
+  /** Stops the unfinished check, if any. */
+  stop(): void {
+    this.stopper.abort();
+    this.stopper = new AbortController();
     this.progress = undefined;
-    this.verdict = undefined;
+    this.searching = false;
   }
 
-  /**
-   * Checks the files, and returns the run to play. Returns undefined if the check ends before the second stage has a
-   * result. Throws a CancelledError if the learner presses "Cancel".
-   */
-  async run(files: Files, lang: Lang, recordResult: ResultRecorder): Promise<CheckedRepair | undefined> {
-    this.reset();
-    const { signal } = this.stop;
+  /** Checks the files, and sets `result` unless the check is stopped. Throws a CancelledError after "Cancel". */
+  async run(files: Files, lang: Lang, recordResult: ResultRecorder): Promise<void> {
+    this.stop();
+    this.result = undefined;
+    const { signal } = this.stopper;
     const ownTest = { lang, lab: 'raft', run: `^${this.clinicCase.test}$` };
     if (!(await this.workbench.grade(ownTest, { files, reusesRuns: true })))
       throw new CancelledError('ended');
 
     const { grading } = this.workbench;
-    const ownTestPassed = grading.verdict?.result.status === 'passed';
+    const ownVerdict = grading.verdict;
+    const ownTestPassed = ownVerdict?.result.status === 'passed';
     recordResult(ownTestPassed ? 'unfinished' : grading);
-    if (signal.aborted || !ownTestPassed) return undefined;
+    if (signal.aborted || !ownVerdict) return;
 
-    // As on a lab page, a separate worker searches for causes and races, so that the next check need not wait for it.
-    const pool = this.workbench.downloads.workerPool!;
-    const judge = pool.createWorker();
-    signal.addEventListener('abort', () => judge.client.terminate());
-    this.progress = 0;
     try {
+      if (!ownTestPassed) {
+        this.searching = true;
+        await this.judge(ownVerdict, signal);
+        return;
+      }
+
+      this.progress = 0;
+      const pool = this.workbench.downloads.workerPool!;
       const lab = await pool.gradeInBackground(files, { lang, lab: 'raft' }, signal, (done, total) => {
         this.progress = done / total;
       });
-      // As an exam, the program also has the judge's scripts, so the cluster can play a failed one.
-      const program = { ...lab, options: { ...lab.options, exam: true } };
-      await judge.open(program.options, program.wasm);
-      this.verdict = await judge.callJson<RepairVerdict>('repair', `[${lab.rawOutcomes.join()}]`, this.file);
-
-      const repaired = !this.verdict.failed;
-      if (repaired) recordResult({ verdict: lab }, [this.clinicCase.test]);
+      if (await this.judge(lab, signal)) recordResult({ verdict: lab }, [this.clinicCase.test]);
       else recordResult(lab.result.status === 'passed' ? 'notRepaired' : { verdict: lab });
-      return { program, workerPool: pool, run: this.runToPlay(lab), repaired };
     } catch (e) {
-      if (signal.aborted) return undefined;
-      throw e;
+      if (!signal.aborted) throw e;
     } finally {
-      judge.client.terminate();
-      if (!signal.aborted) this.progress = undefined;
+      if (!signal.aborted) this.stop();
     }
   }
 
+  /** Sets `result` from the tests that have run, and reports whether the server is repaired. */
+  private async judge(graded: Verdict, signal: AbortSignal): Promise<boolean> {
+    signal.throwIfAborted();
+    // As on a lab page, a separate worker searches for causes and races, so that the next check need not wait for it.
+    const workerPool = this.workbench.downloads.workerPool!;
+    const judge = workerPool.createWorker();
+    signal.addEventListener('abort', () => judge.client.terminate());
+
+    // As an exam, the program also has the judge's scripts, so the cluster can play a failed one.
+    const program = { ...graded, options: { ...graded.options, exam: true } };
+    await judge.open(program.options, program.wasm);
+    const { test, needs } = this.clinicCase;
+    const task = JSON.stringify({ file: this.file, test, needs });
+    const verdict = await judge.callJson<RepairVerdict>('repair', `[${graded.rawOutcomes.join()}]`, task);
+
+    const repaired = !verdict.failed;
+    this.result = { verdict, program, workerPool, run: this.runToPlay(verdict, graded), repaired };
+    return repaired;
+  }
+
   /** Returns the run with the mistake. If there is none to play, it returns the run that used to fail. */
-  private runToPlay(lab: Verdict): CheckedRepair['run'] {
-    const { failed, run, outcome } = this.verdict!;
+  private runToPlay({ failed, run, outcome }: RepairVerdict, lab: Verdict): CheckedRepair['run'] {
     if (failed && outcome) return { name: `${failed.part}/${failed.name}`, index: run, outcome };
 
     const { test: name, seed } = this.clinicCase;

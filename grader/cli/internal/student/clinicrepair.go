@@ -30,7 +30,7 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 	if v.Failed == nil {
 		c.Report(c.HumanOutput(), report.Options{}).Text("", c.Tr(
 			"The test %s passes now. Checking the lab's other tests.", "测试 %s 现在通过了。正在检查实验的其他测试。", k.Test))
-		v, err = c.judgeRepair(ctx, program, file)
+		v, err = c.judgeRepair(ctx, program, repair.Task{File: file, Test: k.Test, Needs: k.Needs})
 		if err != nil {
 			return session.NoVerdict(err)
 		}
@@ -85,7 +85,7 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 }
 
 // judgeRepair runs the whole lab, and decides whether the server is repaired.
-func (c *Commands) judgeRepair(ctx context.Context, program *grader.Program, file string) (*repair.Verdict, error) {
+func (c *Commands) judgeRepair(ctx context.Context, program *grader.Program, task repair.Task) (*repair.Verdict, error) {
 	run := c.StartQuietly()
 	defer run.Stop()
 
@@ -94,5 +94,5 @@ func (c *Commands) judgeRepair(ctx context.Context, program *grader.Program, fil
 	if err != nil {
 		return nil, err
 	}
-	return repair.Judge(ctx, program, res, file, o)
+	return repair.Judge(ctx, program, res, task, o)
 }

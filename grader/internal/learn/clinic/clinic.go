@@ -57,6 +57,10 @@ type Case struct {
 	Broken string `json:"broken"`
 	Fixes  []Fix  `json:"fixes"`
 
+	// Needs describes the state that the hidden code needs from the learner's function. It explains a panic in that
+	// code, and is empty if the function can hardly cause one.
+	Needs i18n.Text `json:"needs,omitzero"`
+
 	Section string    `json:"section"` // the section of the Raft paper that states Rule
 	Rule    i18n.Text `json:"rule"`
 }

@@ -35,10 +35,19 @@ type Verdict struct {
 	Result *grader.Result `json:"-"`
 }
 
+// A Task describes the learner's part in a case of the clinic.
+type Task struct {
+	File string `json:"file"` // the path of the learner's file in the program
+	Test string `json:"test"` // the case's own test, as PART/TEST
+	// Needs describes the state that the hidden code needs from the learner's function. It may be empty.
+	Needs i18n.Text `json:"needs"`
+}
+
 // Judge decides whether p, which must be loaded with [ExamLab], is repaired. res must be p's result in the whole Raft
-// lab, and Judge modifies it. The parameter `file` is the path of the learner's file in p.
-func Judge(ctx context.Context, p *grader.Program, res *grader.Result, file string, o grader.Options) (*Verdict, error) {
-	v, err := judgeRepair(ctx, judge{program: p, options: o, learnerCountsVotes: countsVotes(p, file)}, res)
+// lab, or a failure of the case's own test. Judge modifies it.
+func Judge(ctx context.Context, p *grader.Program, res *grader.Result, task Task, o grader.Options) (*Verdict, error) {
+	j := judge{program: p, options: o, learnerCountsVotes: countsVotes(p, task.File)}
+	v, err := judgeRepair(ctx, j, res, task.Test)
 	if err != nil {
 		return nil, err
 	}
@@ -46,22 +55,24 @@ func Judge(ctx context.Context, p *grader.Program, res *grader.Result, file stri
 		return &Verdict{Headline: i18n.New("You have repaired the server", "服务器修好了"), Result: res}, nil
 	}
 
-	// The other files are correct, and solve the lab.
-	f := v.Failed.Failure
-	*f = *quotingOnly(f, func(name string) bool { return name == file })
-	f.Activity = nil
+	*v.Failed.Failure = *explainWithin(v.Failed.Failure, task)
 	return v, nil
 }
 
 // judgeRepair returns the verdict on a failed test of the lab, or else that of j.
-func judgeRepair(ctx context.Context, j judge, res *grader.Result) (*Verdict, error) {
+func judgeRepair(ctx context.Context, j judge, res *grader.Result, ownTest string) (*Verdict, error) {
 	if report.FixFirst(res) == nil {
 		return j.findMistake(ctx, res)
 	}
 	if err := explain.Failures(ctx, j.program, res, explain.Options{Causes: true}); err != nil {
 		return nil, err
 	}
-	return failedVerdict(res, report.FixFirst(res), i18n.New(
+
+	failed := report.FixFirst(res)
+	if failed.Part+"/"+failed.Name == ownTest {
+		return failedVerdict(res, failed, i18n.New("The test still fails", "测试还是失败")), nil
+	}
+	return failedVerdict(res, failed, i18n.New(
 		"The case's test passes, but another test fails", "本病例的测试通过了，但另一个测试失败了")), nil
 }
 
