@@ -56,7 +56,8 @@ export class RepairCheck {
     this.stop();
     this.result = undefined;
     const { signal } = this.stopper;
-    const ownTest = { lang, lab: 'raft', run: `^${this.clinicCase.test}$` };
+    // With the case's seed, the first run is the one that the learner has studied.
+    const ownTest = { lang, lab: 'raft', run: `^${this.clinicCase.test}$`, seed: this.clinicCase.seed };
     if (!(await this.workbench.grade(ownTest, { files, reusesRuns: true })))
       throw new CancelledError('ended');
 
@@ -69,7 +70,7 @@ export class RepairCheck {
     try {
       if (!ownTestPassed) {
         this.searching = true;
-        await this.judge(ownVerdict, signal);
+        await this.judge(ownVerdict, ownVerdict, signal);
         return;
       }
 
@@ -78,7 +79,7 @@ export class RepairCheck {
       const lab = await pool.gradeInBackground(files, { lang, lab: 'raft' }, signal, (done, total) => {
         this.progress = done / total;
       });
-      if (await this.judge(lab, signal)) recordResult({ verdict: lab }, [this.clinicCase.test]);
+      if (await this.judge(lab, ownVerdict, signal)) recordResult({ verdict: lab }, [this.clinicCase.test]);
       else recordResult(lab.result.status === 'passed' ? 'notRepaired' : { verdict: lab });
     } catch (e) {
       if (!signal.aborted) throw e;
@@ -88,7 +89,7 @@ export class RepairCheck {
   }
 
   /** Sets `result` from the tests that have run, and reports whether the server is repaired. */
-  private async judge(graded: Verdict, signal: AbortSignal): Promise<boolean> {
+  private async judge(graded: Verdict, ownTest: Verdict, signal: AbortSignal): Promise<boolean> {
     signal.throwIfAborted();
     // As on a lab page, a separate worker searches for causes and races, so that the next check need not wait for it.
     const workerPool = this.workbench.downloads.workerPool!;
@@ -103,16 +104,18 @@ export class RepairCheck {
     const verdict = await judge.callJson<RepairVerdict>('repair', `[${graded.rawOutcomes.join()}]`, task);
 
     const repaired = !verdict.failed;
-    this.result = { verdict, program, workerPool, run: this.runToPlay(verdict, graded), repaired };
+    this.result = { ...this.runToPlay(verdict, program, ownTest), verdict, workerPool, repaired };
     return repaired;
   }
 
   /** Returns the run with the mistake. If there is none to play, it returns the run that used to fail. */
-  private runToPlay({ failed, run, outcome }: RepairVerdict, lab: Verdict): CheckedRepair['run'] {
-    if (failed && outcome) return { name: `${failed.part}/${failed.name}`, index: run, outcome };
-
-    const { test: name, seed } = this.clinicCase;
-    const index = lab.runs.findIndex((run) => `${run.part}/${run.test}` === name && run.seed === seed);
-    return { name, index, outcome: lab.outcomes[index]! };
+  private runToPlay(
+    { failed, run, outcome }: RepairVerdict,
+    program: Verdict,
+    ownTest: Verdict,
+  ): Pick<CheckedRepair, 'program' | 'run'> {
+    if (failed && outcome)
+      return { program, run: { name: `${failed.part}/${failed.name}`, index: run, outcome } };
+    return { program: ownTest, run: { name: this.clinicCase.test, index: 0, outcome: ownTest.outcomes[0]! } };
   }
 }
