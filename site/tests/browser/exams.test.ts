@@ -184,14 +184,16 @@ test('a task’s caller is shown with the call marked', async () => {
 });
 
 /** Opens the finale as a learner who has passed the last exam with a rewrite, so that the steps' code is untested. */
-async function openFinaleAfterRewrite(own: Files): Promise<void> {
+async function openFinaleAfterRewrite(own: Files, passed: string[] = []): Promise<void> {
   const draft = JSON.stringify({ ...own, 'exams/compaction/raft.go': 'package raft\n' });
-  await page.evaluate((text) => {
-    const done = ['rewrite/code/compaction'];
-    localStorage.setItem('raftlab-progress', JSON.stringify({ raftlab: 'progress', version: 1, done }));
-    localStorage.setItem('raftlab-steps/0', text);
-    history.replaceState(null, '', '#finale');
-  }, draft);
+  await page.evaluate(
+    ({ text, done }) => {
+      localStorage.setItem('raftlab-progress', JSON.stringify({ raftlab: 'progress', version: 1, done }));
+      localStorage.setItem('raftlab-steps/0', text);
+      history.replaceState(null, '', '#finale');
+    },
+    { text: draft, done: [...passed, 'rewrite/code/compaction'] },
+  );
   await page.reload();
 }
 
@@ -200,7 +202,7 @@ const finaleTestsAre = (state: string) => page.locator(`.finale-tests[data-state
 test('the finale congratulates at once, and runs the last tests while the learner plays', async () => {
   const { finale } = exerciseSet;
   const own = solvedFolder(exerciseSet, exerciseSet.steps.length);
-  await openFinaleAfterRewrite(own);
+  await openFinaleAfterRewrite(own, ['steps/install']);
   await finaleTestsAre('running');
   await page.getByRole('heading', { name: finale.built }).waitFor();
   assert.equal(await page.getByText(finale.unproven).count(), 0);
@@ -218,7 +220,7 @@ test('the finale congratulates at once, and runs the last tests while the learne
   assert.ok('main.go' in zip, 'the download has the program for that command');
 
   await page.reload();
-  await page.locator('.finale-tests[data-state=none]').waitFor({ state: 'attached' });
+  assert.equal(await page.locator('.finale-tests').getAttribute('data-state'), 'passed');
 });
 
 test('the finale leads to a mistake in the steps’ code, and records no pass', async () => {

@@ -134,16 +134,27 @@ test('after a chapter’s exam, the home page continues with the next chapter', 
 });
 
 test('the finished Raft survives everything, and its link runs the same code', async () => {
-  await steps.open('exam-compaction');
+  const { solution } = exerciseSet.steps.at(-1)!;
+  await steps.open('install');
   await steps.fromWorkingCode();
+  await steps.write(solution);
+  await steps.check();
+  await steps.open('exam-compaction');
   await steps.skipRewrite();
   await steps.check();
-  assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 30, 'all steps and exams');
+  assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 2, 'the rest is our code');
   assert.equal(await page.locator('.passed li').count(), 5, 'the open exams have run too');
 
   const files = await steps.files();
   await page.getByRole('link', { name: 'Next: Finale' }).click();
-  await page.getByRole('heading', { name: 'You have built Raft' }).waitFor();
+  await page.getByRole('heading', { name: 'This Raft is complete' }).waitFor();
+  await page.getByText(`You wrote ${solution.match(/\S.*/g)!.length} lines`).waitFor();
+  assert.equal(await page.locator('.finale-tests').getAttribute('data-state'), 'passed', 'as in the exam');
+
+  const { page: build } = await site.open('code/');
+  await build.getByRole('link', { name: 'Finale: run it and share it' }).waitFor();
+  assert.equal(await build.locator('.step-chapters .done').count(), 2);
+  await build.close();
   assert.equal(await steps.act(), 'Nothing was lost');
   assert.equal(await page.locator('.trials .survived').count(), 3);
 
