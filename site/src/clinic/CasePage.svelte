@@ -185,6 +185,7 @@
   }
 
   onMount(() => {
+    const stopWatching = storedProgress.watchProgress();
     mounted = true;
     wasRepaired = repaired;
     wasPropertyAnswered = propertyAnswered;
@@ -197,7 +198,7 @@
         },
         (e: Error) => (loadError = e.message),
       );
-    return storedProgress.watchProgress();
+    return stopWatching;
   });
 </script>
 
