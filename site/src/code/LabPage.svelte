@@ -712,7 +712,7 @@
           onrest={runRest}
           onbackup={backUp}
         />
-        {#if clusterHidden && grading.verdict?.result.status === 'failed'}
+        {#if clusterHidden && workbench.standing === 'current' && grading.verdict?.result.status === 'failed'}
           <p class="watch">
             <button type="button" class="link" onclick={() => layout.showPane('cluster')}>
               {m.watchTest}

@@ -67,6 +67,7 @@ export async function solve(site: Site, lang: 'en' | 'zh', name: string): Promis
   await page.reload();
   await page.waitForSelector('[data-case=on]');
   assert.equal(await failure.count(), 0);
+  assert.equal(await page.locator('.answer').count(), 2, 'the property and the repair');
   await page.getByRole('button', { name: clinicMessages(lang).watchBug }).click();
   await failure.waitFor();
   assert.deepEqual(errors, []);

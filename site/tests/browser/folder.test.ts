@@ -5,6 +5,7 @@ import { after, afterEach, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { readSkeleton } from '../../src/code/handoutLoader.ts';
 import type { Files } from '../../src/grader/api.ts';
+import { backupMessages } from '../../src/lesson/backupMessages.ts';
 import { filterFiles } from '../../src/storage/files.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
@@ -21,7 +22,7 @@ import {
   TOOLCHAIN,
   waitForSave,
 } from './coding.ts';
-import { downloadFiles, press } from './learner.ts';
+import { downloadFiles, openProfile, press, typeLine } from './learner.ts';
 import { PHONE } from './pages.ts';
 
 let site: Site;
@@ -233,4 +234,42 @@ test('the Chinese page fits a phone, and is accessible', async () => {
   } finally {
     await phone.close();
   }
+});
+
+test('a service starts on the reference Raft until the learner has begun a Raft', async (t) => {
+  const site = await openProfile(t);
+  const { page } = await site.open('code/service/');
+  assert.equal(await page.locator('select.raft').inputValue(), 'reference');
+  await waitForSave(page);
+
+  await page.goto(`${site.url}code/election/`);
+  await typeLine(page, '// my Raft');
+  await waitForSave(page);
+  await page.goto(`${site.url}code/service/`);
+  assert.equal(await page.locator('select.raft').inputValue(), 'submitted');
+});
+
+test('a backup replaces an untouched skeleton without a question', async (t) => {
+  const { page: home } = await (await openProfile(t)).open('code/election/');
+  await typeLine(home, '// from home');
+  const { name, bytes } = await captureDownload(home, () => clickMenuItem(home, backupMessages('en').save));
+
+  const { page } = await (await openProfile(t)).open('code/service/');
+  await page.locator('select.raft').waitFor();
+  await waitForSave(page);
+  const questions: string[] = [];
+  page.on('dialog', (dialog) => {
+    questions.push(dialog.message());
+    void dialog.dismiss();
+  });
+  await page.locator('input[type=file]').setInputFiles({ name, mimeType: 'application/json', buffer: bytes });
+  await page.getByText(backupMessages('en').noNewProgress).waitFor();
+  assert.deepEqual(questions, []);
+  assert.match((await downloadFiles(page))['raft/raft.go']!, /from home/);
+});
+
+test('a file with the other side of a conflict has a notice when the page opens', async (t) => {
+  const files = { 'raft/raft.go': 'package raft\n', 'raft/raft.go.other.txt': 'package raft // mine\n' };
+  const { page } = await openCoding(await openProfile(t), 'code/election/', files);
+  await page.locator('.notice', { hasText: 'raft/raft.go.other.txt' }).waitFor();
 });

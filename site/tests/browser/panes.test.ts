@@ -14,6 +14,7 @@ import {
   openReport,
   readFolder,
   root,
+  runTests,
   stallRequests,
   withPlantedBug,
 } from './coding.ts';
@@ -233,6 +234,20 @@ test('on a phone, the first screen of every step and exam shows the line to writ
     await page.close();
   }
   assert.deepEqual(hidden, []);
+});
+
+test('the key/value lab’s handout keeps its width after a run, and a link shows the failed run', async (t) => {
+  const site = await openWarmSite({ viewport: LAPTOP });
+  t.after(() => site.close());
+  const { page } = await site.open('code/service/');
+  await page.locator('select.what').selectOption('service/basic');
+  const width = async () => (await page.locator('.desk > .text').boundingBox())!.width;
+  const before = await width();
+  assert.match(await runTests(page), /FAILED.*on the reference Raft/s);
+  assert.equal(await width(), before);
+
+  await press(page, 'Show this test in the cluster view');
+  await page.locator('.live[data-busy=false] [data-test="service/basic"]').waitFor();
 });
 
 test('the key/value lab opens with a wide handout, and shows the cluster on request', async (t) => {

@@ -123,3 +123,36 @@ for (const { name, change, report } of cases([wrongRepairs[1]!], wrongRepairs)) 
     assert.deepEqual(errors, []);
   });
 }
+
+test('a failed repair is explained with its line, its prints and its own run', async (t) => {
+  const siteWithCompiler = await openWarmSite();
+  t.after(() => siteWithCompiler.close());
+  const name = '04-forgotten-vote';
+  const c = readCase(name);
+  const { page, errors } = await diagnose(siteWithCompiler, 'en', name);
+  const { code } = extractBuggyFunction(c, correct);
+  const write = async (lines: string): Promise<void> => {
+    await page.locator('.repair .cm-content').press('Control+a');
+    await page.keyboard.insertText(code.replace(c.broken, () => `${lines}\n${c.broken}`));
+  };
+
+  await write('_ = rf.entri(5)');
+  await page.locator('.result .list', { hasText: `${c.file}:19` }).waitFor();
+
+  const mistake = 'fmt.Println("asked by", args.CandidateID)\n_ = rf.entry(5).Term';
+  await write(mistake);
+  await page.getByRole('button', { name: 'Test the code' }).click();
+  const report = await page.locator('[data-verdict=failed]').innerText();
+  assert.match(report, /still fails.*election\.go:20.*panics.*asked by \d/s);
+  assert.doesNotMatch(report, /rf\.log\[index/, 'the hidden code stays hidden');
+  await page.locator('.program-stage .node').first().waitFor();
+  await page.getByText('With your change').waitFor();
+
+  // An edit leaves the explanation without a verdict, and undoing it brings the verdict back.
+  await write(`// ${mistake}`);
+  await page.locator('[data-verdict=edited]', { hasText: 'asked by' }).waitFor();
+  await page.getByText('Before your last edit').waitFor();
+  await write(mistake);
+  await page.locator('[data-verdict=failed]').waitFor();
+  assert.deepEqual(errors, []);
+});
