@@ -19,6 +19,9 @@ export class FinaleTests {
   /** This page's last verdict. The storage may have refused it. */
   private last = $state.raw<{ subject: Subject; verdict: FinaleVerdict }>();
 
+  /** Whether the tests ended without a verdict, for example after a failed download. Each visit tries again. */
+  hasError = $state(false);
+
   private readonly page: CheckedPage;
   private readonly lang: Lang;
 
@@ -34,7 +37,7 @@ export class FinaleTests {
     return isLast ? this.last!.verdict : readFinaleVerdict(files);
   });
   readonly state = $derived.by(() => {
-    if (!this.verdict) return 'running';
+    if (!this.verdict) return this.hasError ? 'failed' : 'running';
     return this.verdict.status === 'passed' ? 'passed' : 'failed';
   });
 
@@ -71,8 +74,7 @@ export class FinaleTests {
 
       const problem = e instanceof GraderError ? e.response.problems?.[0] : undefined;
       if (problem) this.record(files, { status: 'noBuild', reason: problem.reason });
-      // An error such as a failed download says nothing about the code, so the next visit tries again.
-      else this.last = { subject: subjectOf(files), verdict: { status: 'failed' } };
+      else this.hasError = true;
     }
   }
 

@@ -467,6 +467,7 @@ export class ExercisePageState implements CheckedPage {
     }
 
     this.showingFinale = true;
+    this.finaleTests.hasError = false;
     history.replaceState(null, '', `#${fragment}`);
     this.playFinale();
   }
