@@ -177,7 +177,7 @@ site/node_modules: site/package-lock.json
 # The website is built again if a setting has changed, or a source is newer than the start of the last build.
 SITE_SETTINGS = $$($(GO) version) $(QUALITY) $(SITE_BASE) $(SITE_ORIGIN) $(SITE_SOLUTIONS) \
 	$(if $(filter -buildvcs=false,$(GOFLAGS)),,$$(git describe --always --dirty 2>/dev/null))
-SITE_SOURCES = go.* docs/students docs/instructors grader internal labs raft wasm site/*.* site/scripts site/src site/public
+SITE_SOURCES = go.* docs/README.md docs/students docs/instructors grader internal labs raft wasm site/*.* site/scripts site/src site/public
 NOT_SITE_SOURCES = -name testdata -o -name '*_test.go' -o -path site/public/wasm -o -path site/public/toolchain
 
 site: site/node_modules ## build site/dist, unless it is up to date

@@ -1,4 +1,4 @@
-# Publishes the website on GitHub Pages. Start it manually, as docs/instructors/publish-the-page.md describes. The
+# Publishes the website on GitHub Pages. Start it manually, as docs/instructors/publish-the-website.md describes. The
 # actions are pinned to commit hashes, because this job has write permissions.
 name: pages
 on:

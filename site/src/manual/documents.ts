@@ -12,7 +12,7 @@ export const readRepositoryFile = (path: string): string => readFileSync(new URL
 export const hasRepositoryFile = (path: string): boolean => existsSync(new URL(path, root));
 
 /** A guide or a handout. Its name is part of its URL. The Chinese file may not exist. */
-interface Document {
+export interface Document {
   name: string;
   files: Record<Lang, string>;
 }
