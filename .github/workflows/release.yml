@@ -1,5 +1,5 @@
 # Builds the command for each system and publishes a release when a version tag, such
-# as v1.2.0, is pushed. `grade version` shows the tag.
+# as v1.2.0, is pushed. The tag should match the number that `grade version` prints.
 # The actions are pinned to commit hashes, because the last job has write permissions.
 name: release
 on:

@@ -94,6 +94,10 @@ func (c *commands) root() *cobra.Command {
 	return root
 }
 
+// releaseNumber names the release that this source is, or will be part of. It tells users which steps of the
+// changelog apply to them. Stored results and CI jobs need the exact build instead, so they use [grader.Version].
+const releaseNumber = "0.15"
+
 func (c *commands) versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
@@ -102,13 +106,14 @@ func (c *commands) versionCommand() *cobra.Command {
 		RunE: func(*cobra.Command, []string) error {
 			if c.JSON {
 				return session.WriteJSON(c.Stdout, struct {
+					Release string `json:"release"`
 					Version string `json:"version"`
 					Go      string `json:"go"`
 					System  string `json:"system"`
-				}{grader.Version(), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH})
+				}{releaseNumber, grader.Version(), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH})
 			}
-			fmt.Fprintf(c.Stdout, "grade %s (%s, %s/%s)\n",
-				grader.Version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			fmt.Fprintf(c.Stdout, "grade %s (%s, %s, %s/%s)\n",
+				releaseNumber, grader.Version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 			return nil
 		},
 	}
