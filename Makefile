@@ -57,7 +57,7 @@ release: ## build an archive of grade for each of SYSTEMS, in bin/release
 	@rm -rf bin/release; mkdir -p bin/release
 	@for t in $(SYSTEMS); do \
 		os=$${t%/*} arch=$${t#*/} name=grade; [ $$os = windows ] && name=grade.exe; \
-		dir=bin/release/grade-$$os-$$arch; mkdir $$dir && cp LICENSE $$dir && cp docs/students/install.md $$dir/README.md; \
+		dir=bin/release/grade-$$os-$$arch; mkdir $$dir && cp LICENSE $$dir && cp docs/students/install.md $$dir/README.md && cp docs/students/install.zh.md $$dir; \
 		CGO_ENABLED=0 GOOS=$$os GOARCH=$$arch $(GO) build -buildvcs=true -trimpath -ldflags='-s -w' -o $$dir/$$name ./cmd/grade || exit 1; \
 		if [ $$os = windows ]; then git archive -o $$dir.zip --prefix=grade-$$os-$$arch/ $$(printf -- '--add-file=%s ' $$dir/*) $$(git mktree </dev/null) || exit 1; fi; \
 		tar -C bin/release -czf $$dir.tar.gz grade-$$os-$$arch && rm -r $$dir; \

@@ -9,6 +9,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"log"
 	"os"
@@ -43,6 +44,10 @@ func main() {
 		err = installVersion(info.Main.Version)
 	} else {
 		err = install(".")
+	}
+	// A go command that has failed has printed the reason, and its command line would only distract from that.
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {
+		os.Exit(1)
 	}
 	if err != nil {
 		log.Fatal(err)

@@ -11,7 +11,10 @@ import (
 // readmeShell defines shell functions that make the README's commands fast. "git clone" creates links to this
 // repository. make only checks that its targets exist. grade really runs, and may report failed tests.
 const readmeShell = `set -x; exec 2>&1
-git() { [ "$1" = clone ] && mkdir "${2##*/}" && ln -s "$RAFTLAB"/{Makefile,go.mod,go.sum,cmd,grader,site} "${2##*/}"; }
+git() {
+	local url=${!#}
+	[ "$1" = clone ] && mkdir "${url##*/}" && ln -s "$RAFTLAB"/{Makefile,go.mod,go.sum,cmd,grader,site} "${url##*/}"
+}
 make() { MAKEFLAGS= command make --dry-run "$@" >/dev/null; }
 grade() { command grade "$@" || [ $? = 1 ]; }
 `

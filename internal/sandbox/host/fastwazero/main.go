@@ -102,8 +102,12 @@ func main() {
 
 // write writes the patched wazero to dir, together with a go.work file that uses it.
 func write(dir string) error {
-	var wazero, main struct{ Dir, Version, GoVersion string }
-	if err := runGoJSON(&wazero, "mod", "download", "-json", module); err != nil {
+	var wazero, main struct{ Dir, Version, GoVersion, Error string }
+	err := runGoJSON(&wazero, "mod", "download", "-json", module)
+	if wazero.Error != "" {
+		return downloadError(wazero.Error)
+	}
+	if err != nil {
 		return err
 	}
 	if err := checkVersion(wazero.Version); err != nil {
@@ -160,6 +164,14 @@ func write(dir string) error {
 	return os.WriteFile(filepath.Join(dir, "go.work"), []byte(work), 0o666)
 }
 
+// downloadError explains a failed download. wazero is the first module that "make" and the installer download, so this
+// is where users notice a blocked proxy. They haven't chosen a language yet, so the message has both.
+func downloadError(reason string) error {
+	return fmt.Errorf("%s\n"+
+		"Go can't download a module, so check your network, or set GOPROXY to a mirror as in docs/students/install.md.\n"+
+		"Go 无法下载模块，请检查网络，或者按照 docs/students/install.zh.md 把 GOPROXY 设为镜像。", reason)
+}
+
 // checkVersion returns an error unless the edits were checked for this version of wazero.
 func checkVersion(version string) error {
 	if version != checked {
@@ -201,16 +213,18 @@ func hashChanges(files fs.FS) string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:8])
 }
 
-// runGoJSON runs the go command, and decodes its JSON output into the first argument.
+// runGoJSON runs the go command, and decodes its JSON output into the first argument. It does that even if the
+// command fails, because "go mod download" reports its errors in that output.
 func runGoJSON(answer any, args ...string) error {
 	c := exec.Command("go", args...)
 	c.Env = append(os.Environ(), "GOWORK=off")
 	c.Stderr = os.Stderr
 	b, err := c.Output()
+	decodeErr := json.Unmarshal(b, answer)
 	if err != nil {
-		return fmt.Errorf("%s: %w\n%s", c, err, b)
+		return fmt.Errorf("%s: %w", c, err)
 	}
-	return json.Unmarshal(b, answer)
+	return decodeErr
 }
 
 // copySources copies only source and license files to dir, because most of wazero's 80 MB are test data.

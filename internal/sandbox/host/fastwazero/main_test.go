@@ -44,3 +44,12 @@ func TestOnlyOwnOutputIsDeleted(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestFailedDownloadNamesGOPROXY(t *testing.T) {
+	t.Setenv("GOPROXY", "off")
+	t.Setenv("GOMODCACHE", t.TempDir())
+	want := downloadError("module lookup disabled by GOPROXY=off")
+	if err := write(t.TempDir()); err == nil || err.Error() != want.Error() {
+		t.Errorf("got %v, want %v", err, want)
+	}
+}
