@@ -230,7 +230,7 @@ func (u *uploader) draftFiles(system lms.System, matchErr error) (complete bool)
 		grades, err := u.decideGrades(b)
 		err = cmp.Or(err, matchErr)
 		if err != nil && i == 0 {
-			u.askAboutClass(i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", name, err))
+			u.askAboutClass(i18n.Sprintf("%s was not written: %v", "未能生成 %s：%v", name, err))
 			return false
 		} else if err != nil {
 			u.askAbout(b.students, i18n.Sprintf("%s lacks the students of an older grade book, such as %s: %v",

@@ -354,7 +354,7 @@ var (
 		"shardkv 包的 clerk 为每个组保留一个 clerk，由 GetClerk 返回。该 clerk 的 Leader 返回最近一次回复它的服务器的下标。")
 	hintFirstGroup = i18n.New(
 		"Nobody installs the shards of the first configuration. The group shardcfg.Gid1 must serve all shards from its start.",
-		"第一个配置里的分片不会由谁来安装。shardcfg.Gid1 这个组必须从启动起就负责所有分片。")
+		"第一个配置里的分片不经过迁移。shardcfg.Gid1 这个组必须从启动起就负责所有分片。")
 	hintGroupGone = i18n.New(
 		"A group's clerk tries each of its servers. But a group that has left may never answer, so it gives up after a while, "+
 			"and the clerk of package shardkv reads the configuration again.",

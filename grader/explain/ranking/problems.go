@@ -154,7 +154,7 @@ func describeOthers(tests []*grader.TestResult) i18n.Text {
 		phrases = append(phrases, i18n.Sprintf("same check fails in %v", "%v未通过同一项检查", moreTests(sameCheck)))
 	}
 	if wrongResult > 0 {
-		phrases = append(phrases, i18n.Sprintf("other wrong results in %v", "%v出现其他错误的结果", moreTests(wrongResult)))
+		phrases = append(phrases, i18n.Sprintf("other wrong results in %v", "%v也得到了错误的结果", moreTests(wrongResult)))
 	}
 
 	text := i18n.Join(phrases, i18n.New("; ", "；"))

@@ -184,7 +184,7 @@ func formatLimits(list []limit, lang string) string {
 		for _, l := range list {
 			if l.advice == advice {
 				most := strings.TrimSpace(message.NewPrinter(language.English).Sprint(number.Decimal(l.value)) + " " + l.unit.In(lang))
-				tests := cmp.Or(report.TestNames(l.tests, lang), i18n.New("any", "不限").In(lang))
+				tests := cmp.Or(report.TestNames(l.tests, lang), i18n.New("any", "所有测试").In(lang))
 				rows += fmt.Sprintf("| %s | %s | %s |\n", l.name.In(lang), most, tests)
 			}
 		}

@@ -499,7 +499,7 @@ def skip(c): # conflictIndex must skip back to the log's end or over a whole ter
             checker(c, "Log Matching", "conflictIndex", told = ["commitIndex"]).case(
                 sentences(with_log(state), text(
                     "It has committed up to index %d, and lacks the leader's entry at index %d.",
-                    "它已提交到索引 %d，但没有领导者在索引 %d 的条目。", covered + done, covered + position)),
+                    "它已提交到索引 %d，却缺少领导者日志中索引 %d 的条目。", covered + done, covered + position)),
                 state, [covered + position], returns = [covered + want])
 
 def snapshot(c): # Snapshot must trim the log and save, unless the current snapshot already covers the index.

@@ -47,7 +47,7 @@ func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
 	fl.StringSliceVar(&f.confirm, "confirm", nil,
 		c.Tr("confirm the lowered grades and assumptions that unresolved.txt lists for these `STUDENTS` (separated by commas, or all)",
-			"确认 unresolved.txt 里这些学生 `STUDENTS` 的成绩下调和假设无误（用逗号分隔，或写 all）"))
+			"对学生 `STUDENTS`，认可 unresolved.txt 列出的成绩下调和假设（用逗号分隔，或写 all）"))
 }
 
 // A resultsFolder is the folder that --out names, with the course settings and the lab that apply to it.
