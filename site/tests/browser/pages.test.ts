@@ -123,6 +123,22 @@ test('a search finds the article’s sections and the steps', async () => {
   }
 });
 
+test('a search finds the words that Chinese students use', async () => {
+  for (const [word, target] of [
+    ['一致性算法', 'lessons/short/'],
+    ['选主', 'manual/raft/'],
+    ['复现', 'manual/debugging/'],
+    ['幂等', 'manual/kv/'],
+    ['镜像', 'manual/install/'],
+  ] as const) {
+    const { page } = await site.open('zh/manual/');
+    await page.click('[data-open-modal]');
+    await page.fill('dialog input', word);
+    await page.locator(`dialog a[href="/zh/${target}"]`).first().waitFor();
+    await page.close();
+  }
+});
+
 test('a search finds the guides for teachers', async () => {
   for (const [lang, word, name] of [
     ['', 'lecture', 'lectures'],
