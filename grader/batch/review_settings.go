@@ -74,7 +74,7 @@ func (r *review) checkUnappliedSettings(current *grader.Lab) {
 	r.askAboutClass(i18n.Sprintf(
 		"No effect, because the lab keeps the tests and settings of its first grading: your changes to %s. "+
 			"To preview them, %v, and then use --regrade=accept. To keep the lab as it is: %s",
-		"没有效果，因为这个实验沿用第一次评分时的测试和设置：你对%s的修改。要预览新成绩，请%v，然后用 --regrade=accept 采用。要保持不变：%s",
+		"你对%s的修改还没有生效，因为这个实验沿用第一次评分时的测试和设置。要预览新成绩，请%v，然后用 --regrade=accept 采用。要保持不变：%s",
 		i18n.Join(changes, comma), preview, r.confirmFlag()))
 }
 
