@@ -7,7 +7,7 @@ import { handoutLoader } from './code/handoutLoader.ts';
 import type { ArticleBlock } from './lesson/articleText.ts';
 import { articleLoader, lessonLoader } from './lesson/loader.ts';
 import { lessonSchema } from './lesson/schema.ts';
-import { manualLoader } from './manual/loader.ts';
+import { manualLoader, topicsLoader } from './manual/loader.ts';
 
 const section = z.object({ title: z.string(), html: z.string() });
 const lessonText = z.object({
@@ -55,6 +55,11 @@ export const collections = {
       html: z.string(),
       headings: z.array(z.object({ depth: z.number(), slug: z.string(), text: z.string() })),
     }),
+  }),
+  // The sections of the manual's index that list published pages. The ID is the section's heading.
+  topics: defineCollection({
+    loader: topicsLoader,
+    schema: z.object({ position: z.number(), names: z.array(z.string()), isForInstructors: z.boolean() }),
   }),
   // The lessons from labs/lessons, one entry per language, with IDs such as "03-majority/en".
   lessons: defineCollection({

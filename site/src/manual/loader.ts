@@ -1,6 +1,7 @@
-// An Astro content loader that renders the handouts and the guides when the site is built.
+// The Astro content loaders that render the handouts and the guides, and list their topics, when the site is built.
 import type { Loader } from 'astro/loaders';
 import { DOCUMENTS, hasRepositoryFile, readRepositoryFile, resolveLinks } from './documents.ts';
+import { TOPICS } from './topics.ts';
 
 /** Matches a guide's link to its translation. The website has that link in its header. */
 const TRANSLATION_LINK = /^\[(中文|English)\]\(.+\)$/m;
@@ -38,3 +39,7 @@ export function manualLoader(): Loader {
     },
   };
 }
+
+/** Loads the topics. Each has its position, because a collection doesn't keep the order of its entries. */
+export const topicsLoader = () =>
+  TOPICS.map(({ heading, ...topic }, position) => ({ id: heading, position, ...topic }));
