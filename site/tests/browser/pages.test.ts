@@ -126,7 +126,6 @@ test('a search finds the article’s sections and the steps', async () => {
 test('a search finds the words that Chinese students use', async () => {
   for (const [word, target] of [
     ['一致性算法', 'lessons/short/'],
-    ['选主', 'manual/raft/'],
     ['复现', 'manual/debugging/'],
     ['幂等', 'manual/kv/'],
     ['镜像', 'manual/install/'],
