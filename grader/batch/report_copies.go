@@ -110,8 +110,8 @@ func undecidedNote() i18n.Text {
 	return i18n.New(
 		"Most or all programs share a lot of code. It may be starter code, so it was not checked for copies. "+
 			"To check it, set given in the course file to the folder that students started from",
-		"多数或全部程序有大量相同的代码。这可能是起始代码，所以没有查重。"+
-			"如需检查，请在课程文件里把 given 设为起始代码所在的文件夹")
+		"多数或全部程序有大量相同的代码。这可能是初始代码，所以没有查重。"+
+			"如需检查，请在课程文件里把 given 设为初始代码所在的文件夹")
 }
 
 // writeJPlag writes a source file into a subfolder of jplag.

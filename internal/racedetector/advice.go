@@ -69,7 +69,7 @@ func (a Access) formatSentence() i18n.Text {
 	case a.Entry == EntryRPC:
 		who = i18n.Sprintf("The RPC handler %s", "RPC 处理函数 %s ", a.outermostFunction())
 	case a.Started != nil && a.Entry == EntryTimer:
-		who = i18n.Sprintf("The timer set at %s", "在 %s 设置的定时器", a.Started.String())
+		who = i18n.Sprintf("The timer set at %s", "在 %s 设置的计时器", a.Started.String())
 	case a.Started != nil:
 		who = i18n.Sprintf("The goroutine started at %s", "在 %s 启动的 goroutine ", a.Started.String())
 	}

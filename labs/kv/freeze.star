@@ -151,7 +151,7 @@ def freeze_busy_servers(c, servers, repeats, work = None):
     def play():
         c.describe_round(text(
             "While clients work, one leader after another freezes, as under SIGSTOP. When it continues, it gets its overdue timers and messages at once.",
-            "客户端工作期间，领导者相继被冻结（如同收到 SIGSTOP）。恢复运行时，它会同时收到所有过期的定时器和积压的消息。"))
+            "客户端工作期间，领导者相继被冻结（如同收到 SIGSTOP）。恢复运行时，它会同时收到所有过期的计时器和积压的消息。"))
         end = c.now + SERIES_LIMIT
         finish(c, after_freeze, [start_task(c, work.read)])
         for next_plan in c.shuffle(PLANS * repeats):

@@ -123,7 +123,7 @@ var (
 	hintLeaderTimer = i18n.New(
 		"Only followers and candidates start elections (Figure 2). Nobody sends heartbeats to the leader, so it must "+
 			"ignore its election timer.",
-		"只有跟随者和候选人才会发起选举（图 2）。没有人给领导者发心跳，所以它必须忽略自己的选举定时器。")
+		"只有跟随者和候选人才会发起选举（图 2）。没有人给领导者发心跳，所以它必须忽略自己的选举计时器。")
 	hintApplier = i18n.New(
 		"Whenever commitIndex is above lastApplied, a server sends the next entry to applyCh (Figure 2).",
 		"只要 commitIndex 大于 lastApplied，服务器就要把下一个条目发送到 applyCh（图 2）。")

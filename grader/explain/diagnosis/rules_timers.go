@@ -35,7 +35,7 @@ var timerRestarted = &rule{
 		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !comparison.before.leads {
 			r.report(s, r.now, func() []Line { return r.showAction(reset) },
 				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
-				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.From,
+				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的计时器。", c.From,
 			).marking(r.markTimerReset(c)).isHarmless = never
 		}
 	},
@@ -235,7 +235,7 @@ var noElection = &rule{
 			if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 {
 				r.report(s, c.Answered, func() []Line { return r.showAction(reset) },
 					"Server %d refuses server %d's %s, but it restarts its timer. It starts no election for %d ms.",
-					"服务器 %d 拒绝了服务器 %d 的 %s，却重置了定时器。它在 %d ms 内没有发起选举。", c.From, c.Method, r.age(s.timeoutStart),
+					"服务器 %d 拒绝了服务器 %d 的 %s，却重置了计时器。它在 %d ms 内没有发起选举。", c.From, c.Method, r.age(s.timeoutStart),
 				).marking(r.markTimerReset(c))
 				return
 			}

@@ -254,7 +254,7 @@ func lacksHeartbeats(r *FailedRun) *missingFeature {
 			"有服务器赢得了选举，但它还不发送心跳。这次运行中的所有 RPC 都是在请求投票。"),
 		advice: i18n.New("the leader sends heartbeats. It calls AppendEntries on all other servers as soon as it has won, and "+
 			"then about every 100 ms. The handler restarts the follower's election timer.",
-			"领导者发送心跳。它一当选就对其他所有服务器调用 AppendEntries，之后大约每 100 毫秒一次。处理函数要重置跟随者的选举定时器。"),
+			"领导者发送心跳。它一当选就对其他所有服务器调用 AppendEntries，之后大约每 100 毫秒一次。处理函数要重置跟随者的选举计时器。"),
 	}
 }
 
@@ -265,7 +265,7 @@ func lacksHeartbeatHandler(r *FailedRun) *missingFeature {
 			"领导者在发送 AppendEntries，但它的处理函数还没有写。"),
 		advice: i18n.New("the AppendEntries handler refuses an older term. Otherwise the server takes the leader's term, becomes "+
 			"a follower, and restarts its election timer.",
-			"AppendEntries 处理函数拒绝更旧的任期。否则服务器采用领导者的任期，成为跟随者，并重置选举定时器。"),
+			"AppendEntries 处理函数拒绝更旧的任期。否则服务器采用领导者的任期，成为跟随者，并重置选举计时器。"),
 	}
 }
 

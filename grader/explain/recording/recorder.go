@@ -180,7 +180,7 @@ func (r *recorder) describeEvent(ev *sim.Event) (what i18n.Text, detail string) 
 	if ev.Thawed {
 		return i18n.New("continues after a freeze", "冻结结束后继续"), ""
 	}
-	return i18n.New("continues after a timer", "定时器到期后继续"), ""
+	return i18n.New("continues after a timer", "计时器到期后继续"), ""
 }
 
 // receives reports whether an event is the arrival of a message of the given kind: a request or a reply.

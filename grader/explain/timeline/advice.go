@@ -39,11 +39,11 @@ var (
 	hintSleeps = i18n.New(
 		"Look for a time.Sleep in a loop that waits for a result, and for a goroutine that only acts "+
 			"when a timer fires.",
-		"检查等待结果的循环里是否有 time.Sleep，以及是否有只在定时器触发时才工作的 goroutine。")
+		"检查等待结果的循环里是否有 time.Sleep，以及是否有只在计时器触发时才工作的 goroutine。")
 	adviceLateSend = []i18n.Text{
 		i18n.New("Start adds the command to the leader's log, but the followers get it only when a timer fires, "+
 			"such as the one for heartbeats.",
-			"Start 把命令写进了领导者的日志，但要等到某个定时器（例如心跳定时器）触发，跟随者才会收到它。"),
+			"Start 把命令写进了领导者的日志，但要等到某个计时器（例如心跳计时器）触发，跟随者才会收到它。"),
 		i18n.New("A leader need not wait for the next heartbeat. It can send AppendEntries as soon as there is a "+
 			"new entry.",
 			"领导者不必等待下一次心跳：有了新的日志条目，就可以立即发送 AppendEntries。"),

@@ -198,7 +198,7 @@ func (x *explainer) checkSlowOperations() {
 	x.conclude(method, adviceLateSend,
 		"An operation took %s on average. For %s of that, %v had the operation but sent nothing to the other "+
 			"servers until a timer fired.",
-		"一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
+		"一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到计时器触发才向其他服务器发送消息。",
 		formatMillis(total/sim.Time(n)), formatMillis(idle/sim.Time(n)), x.node(server))
 }
 

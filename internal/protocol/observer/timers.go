@@ -107,6 +107,6 @@ func (all *timers) wrongSteps() []WrongStep {
 	}
 	return []WrongStep{{Rule: TimerKept, Time: g.givenAt, Server: g.voter, What: i18n.Sprintf(
 		"Server %d votes for server %d, and starts an election only %d ms later. The servers of this run wait at least %d ms after they confirm a leader's request. A vote must restart the election timer too.",
-		"服务器 %d 投票给服务器 %d，仅 %d ms 之后就发起了选举。这次运行中，各服务器确认领导者的请求之后至少会等待 %d ms。投出选票时同样要重置选举定时器。",
+		"服务器 %d 投票给服务器 %d，仅 %d ms 之后就发起了选举。这次运行中，各服务器确认领导者的请求之后至少会等待 %d ms。投出选票时同样要重置选举计时器。",
 		g.voter, g.candidate, int((g.electionAt-g.givenAt)/sim.Millisecond), int(all.shortestWait/sim.Millisecond))}}
 }

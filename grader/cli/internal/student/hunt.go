@@ -150,7 +150,7 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 
 	if res.Found == nil {
 		fmt.Fprint(out, c.Tr("No failure found in %d scenarios (%.0f simulated minutes, %.0f s).\n",
-			"在 %d 个场景中没有发现失败（模拟时间 %.0f 分钟，用时 %.0f 秒）。\n",
+			"在 %d 个场景中没有发现失败（虚拟时间 %.0f 分钟，用时 %.0f 秒）。\n",
 			res.Scenarios, float64(res.Virtual)/60e9, time.Since(begin).Seconds()))
 		again := g.withFlags(fmt.Sprint("grade hunt --seed ", res.Seed+1))
 		fmt.Fprint(out, c.Tr("To try other scenarios: %s\n", "换一批场景：%s\n", again))

@@ -109,13 +109,13 @@ func checkSelect(pass *analysis.Pass, sel *ast.SelectStmt) {
 		if hasDefault {
 			finding.Report(pass, t.call.Pos(), i18n.New(
 				"this timer never fires: the select has a default case, so the loop replaces the timer at once",
-				"这个定时器永远不会触发：select 有 default 分支，循环会立刻换一个新的定时器"))
+				"这个计时器永远不会触发：select 有 default 分支，循环会立刻换一个新的计时器"))
 		} else if t.isShort() {
 			reportShort(pass, t)
 		} else if first, ok := shortestDuration(timers); ok && first < t.duration {
 			finding.Report(pass, t.call.Pos(), i18n.Sprintf(
 				"this timer never fires: another timer in the same select fires after %s, and the loop then replaces both",
-				"这个定时器永远不会触发：同一个 select 里的另一个定时器在 %s 后触发，循环随后会把两个都换掉", first))
+				"这个计时器永远不会触发：同一个 select 里的另一个计时器在 %s 后触发，循环随后会把两个都换掉", first))
 		}
 	}
 }
@@ -144,5 +144,5 @@ func shortestDuration(timers []timer) (time.Duration, bool) {
 func reportShort(pass *analysis.Pass, t timer) {
 	finding.Report(pass, t.call.Pos(), i18n.Sprintf(
 		"this loop waits only %s at a time, so it spends its time creating timers",
-		"这个循环每次只等待 %s，时间都花在创建定时器上", t.duration))
+		"这个循环每次只等待 %s，时间都花在创建计时器上", t.duration))
 }
