@@ -1,5 +1,6 @@
 // The Astro content loaders that render the handouts and the guides, and list their topics, when the site is built.
 import type { Loader } from 'astro/loaders';
+import { adjustCopyButtons } from './copyButtons.ts';
 import { DOCUMENTS, hasRepositoryFile, readRepositoryFile, resolveLinks } from './documents.ts';
 import { TOPICS } from './topics.ts';
 
@@ -29,7 +30,7 @@ export function manualLoader(): Loader {
             textLang,
             title: title.replaceAll('`', ''),
             // A wide table scrolls sideways, so the keyboard must be able to reach it.
-            html: html.replaceAll('<table>', '<table tabindex="0">'),
+            html: adjustCopyButtons(html, lang).replaceAll('<table>', '<table tabindex="0">'),
             headings: metadata?.headings ?? [],
           };
           const id = `${lang}/${name}`;
