@@ -240,7 +240,7 @@ test('a leader that is cut off keeps accepting writes, and later steps down and 
     'S0 replaces its entry 4 (“x”)',
   ]);
   assert.deepEqual(captionsOfOldLeaders(model, 'zh'), [
-    'S0 得知已是任期 2，于是下台',
+    'S0 得知已是任期 2，于是退位',
     'S0 覆盖了自己的条目 4（“x”）',
   ]);
 });
