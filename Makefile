@@ -57,7 +57,7 @@ release: ## build an archive of grade for each of SYSTEMS, in bin/release
 	@rm -rf bin/release; mkdir -p bin/release
 	@for t in $(SYSTEMS); do \
 		os=$${t%/*} arch=$${t#*/} name=grade; [ $$os = windows ] && name=grade.exe; \
-		dir=bin/release/grade-$$os-$$arch; mkdir $$dir && cp LICENSE $$dir && cp docs/students/install.md $$dir/README.md; \
+		dir=bin/release/grade-$$os-$$arch; mkdir $$dir && cp LICENSE $$dir && cp docs/students/install.md $$dir/README.md && cp docs/students/install.zh.md $$dir; \
 		CGO_ENABLED=0 GOOS=$$os GOARCH=$$arch $(GO) build -buildvcs=true -trimpath -ldflags='-s -w' -o $$dir/$$name ./cmd/grade || exit 1; \
 		if [ $$os = windows ]; then git archive -o $$dir.zip --prefix=grade-$$os-$$arch/ $$(printf -- '--add-file=%s ' $$dir/*) $$(git mktree </dev/null) || exit 1; fi; \
 		tar -C bin/release -czf $$dir.tar.gz grade-$$os-$$arch && rm -r $$dir; \
@@ -177,7 +177,7 @@ site/node_modules: site/package-lock.json
 # The website is built again if a setting has changed, or a source is newer than the start of the last build.
 SITE_SETTINGS = $$($(GO) version) $(QUALITY) $(SITE_BASE) $(SITE_ORIGIN) $(SITE_SOLUTIONS) \
 	$(if $(filter -buildvcs=false,$(GOFLAGS)),,$$(git describe --always --dirty 2>/dev/null))
-SITE_SOURCES = go.* docs/students docs/instructors grader internal labs raft wasm site/*.* site/scripts site/src site/public
+SITE_SOURCES = go.* docs/README.md docs/students docs/instructors grader internal labs raft wasm site/*.* site/scripts site/src site/public
 NOT_SITE_SOURCES = -name testdata -o -name '*_test.go' -o -path site/public/wasm -o -path site/public/toolchain
 
 site: site/node_modules ## build site/dist, unless it is up to date
