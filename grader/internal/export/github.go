@@ -28,7 +28,7 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 	for _, s := range sheets {
 		if len(sheets) == 1 && s.Student == "" {
 			list = append(list, s.annotations(dir)...)
-		} else if s.State != Graded && !s.Excused {
+		} else if s.State != Graded {
 			a := annotation{level: "warning", title: s.Student + ": " + s.Verdict, message: s.briefError()}
 			if s.State == Ungraded {
 				a.level = "error"
