@@ -235,8 +235,3 @@ func (b *GradeBook) noteOnce(note i18n.Text, past *pastBook) {
 		b.Repeated = append(b.Repeated, note)
 	}
 }
-
-func hasKey[V any](all map[string]V, key string) bool {
-	_, ok := all[key]
-	return ok
-}

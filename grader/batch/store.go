@@ -48,6 +48,11 @@ type Store struct {
 	ofCourse bool
 }
 
+func hasKey[V any](all map[string]V, key string) bool {
+	_, ok := all[key]
+	return ok
+}
+
 // isKey reports whether a string is a SHA-256 in hex, as all record keys and hashes are.
 var isKey = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 

@@ -24,7 +24,7 @@ func studentInputs() []input {
 			{"init, with the first step", removeFolder("steps"), "init --step 1 steps", 0},
 			{"the first step fails", nil, "steps", 1},
 		}},
-		{"raft", copyProgram(testdata("variants/actor")), []command{
+		{"correct Raft", copyProgram(testdata("variants/actor")), []command{
 			{"one part, after an edit", editRaft, "election", 0},
 			{"the whole lab, after an edit", editRaft, ".", 0},
 			{"the whole lab, unchanged", nil, ".", 0},
@@ -35,7 +35,7 @@ func studentInputs() []input {
 			{"--prints, a short run", nil, "election/reelection --seeds 1 --prints=log", 0},
 			{"--prints, a long run", nil, "partition/figure8_unreliable --seeds 1 --prints=log", 0},
 		}},
-		{"kv", copyProgram(testdata("variants/polling"), testdata("correct-kv")), []command{
+		{"correct service", copyProgram(testdata("variants/polling"), testdata("correct-kv")), []command{
 			{"one test, after an edit", editRaft, "--lab kv service/basic", 0},
 			{"the whole lab, after an edit", editRaft, "--lab kv", 0},
 			{"vet", nil, "--lab kv vet", 0},
