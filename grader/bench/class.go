@@ -22,20 +22,25 @@ func classInputs(students int) []input {
 	c := &class{students: students, latest: make(map[int]string)}
 	const course = "batch course"
 	const single = "batch course/lab1/week3/submissions.zip course/lab1/book.csv --lab raft --out results"
-	return []input{
-		{fmt.Sprint("batch/", students), c.createBatch, []command{
-			{"all reports", c.storeOnlyGradings, single, 0},
+	return []input{{
+		name:    fmt.Sprint("batch/", students),
+		create:  c.createBatch,
+		opening: &command{"all reports, once", c.storeGradings, single, 0},
+		commands: []command{
 			{"nothing new", nil, single, 0},
 			{"--explain", nil, "batch --out results --explain " + c.id(1), 0},
-		}},
-		{fmt.Sprint("course/", students), c.createCourse, []command{
-			{"all reports", removeFolder("course/results"), course, 0},
+		},
+	}, {
+		name:    fmt.Sprint("course/", students),
+		create:  c.createCourse,
+		opening: &command{"all reports, once", nil, course, 0},
+		commands: []command{
 			{"nothing new", nil, course, 0},
 			{"one extension", c.extend, course, 0},
 			{"one late submission, without its tests", c.submitLate, course, 0},
 			{"--explain", nil, course + " --explain " + c.id(1), 0},
-		}},
-	}
+		},
+	}}
 }
 
 // A class has students who hand in variants of our Raft through Canvas. Every third student has a bug, and every tenth
@@ -155,11 +160,11 @@ func (c *class) submitLate(w *workspace, round int) error {
 	return c.download(w, 1, downloads+1+round, []int{1 + round})
 }
 
-// storeOnlyGradings replaces the results of the ordinary batch with a folder that has nothing but the gradings. A new
-// batch reuses only the gradings of its own build, so each build grades the samples itself.
-func (c *class) storeOnlyGradings(w *workspace, _ int) error {
+// storeGradings creates a results folder for the ordinary batch that has nothing but the gradings. A new batch
+// reuses only the gradings of its own build, so each build grades the samples itself.
+func (c *class) storeGradings(w *workspace, _ int) error {
 	own, err := gradeSampleBatch(w)
-	if err := cmp.Or(err, os.RemoveAll(filepath.Join(w.dir, "results"))); err != nil {
+	if err != nil {
 		return err
 	}
 	for n, hash := range c.latest {

@@ -23,6 +23,8 @@ type input struct {
 	create func(*workspace) error
 	// commands run in this order in each round.
 	commands []command
+	// opening is a slow command that runs only once, before the first round. It may be nil.
+	opening *command
 }
 
 // A command is one row of the table.
@@ -74,22 +76,28 @@ func (in input) time(dir string, programs []string, rounds int) ([]row, error) {
 		return nil, err
 	}
 
-	rows := make([]row, len(in.commands))
-	for i, c := range in.commands {
-		rows[i] = row{name: in.name + ": " + c.name, samples: make([][]meter.Usage, len(programs))}
+	newRow := func(c command) row {
+		return row{name: in.name + ": " + c.name, samples: make([][]meter.Usage, len(programs))}
+	}
+	var opening, rows []row
+	if c := in.opening; c != nil {
+		opening = []row{newRow(*c)}
+		if err := opening[0].addSamples(*c, workspaces, 0); err != nil {
+			return nil, err
+		}
+	}
+
+	for _, c := range in.commands {
+		rows = append(rows, newRow(c))
 	}
 	for round := range rounds {
 		for i, c := range in.commands {
-			for k, w := range workspaces {
-				usage, err := c.time(w, round)
-				if err != nil {
-					return nil, err
-				}
-				rows[i].samples[k] = append(rows[i].samples[k], usage)
+			if err := rows[i].addSamples(c, workspaces, round); err != nil {
+				return nil, err
 			}
 		}
 	}
-	return rows, nil
+	return append(opening, rows...), nil
 }
 
 func (in input) createWorkspaces(dir string, programs []string) (all []*workspace, err error) {
@@ -117,19 +125,27 @@ func (in input) createWorkspaces(dir string, programs []string) (all []*workspac
 	return all, nil
 }
 
-func (c command) time(w *workspace, round int) (meter.Usage, error) {
-	if c.edit != nil {
-		if err := c.edit(w, round); err != nil {
-			return meter.Usage{}, err
-		}
-	}
-	return w.run(c.args, c.exitCode)
-}
-
 // A row has the measurements of one command.
 type row struct {
 	name    string
 	samples [][]meter.Usage // by build, and then by round
+}
+
+// addSamples times a command once with each build.
+func (r row) addSamples(c command, workspaces []*workspace, round int) error {
+	for i, w := range workspaces {
+		if c.edit != nil {
+			if err := c.edit(w, round); err != nil {
+				return err
+			}
+		}
+		usage, err := w.run(c.args, c.exitCode)
+		if err != nil {
+			return err
+		}
+		r.samples[i] = append(r.samples[i], usage)
+	}
+	return nil
 }
 
 const nameWidth = 52

@@ -17,14 +17,14 @@ func testdata(name string) fs.FS { return os.DirFS(filepath.Join("grader", "test
 
 func studentInputs() []input {
 	return []input{
-		{"start", func(*workspace) error { return nil }, []command{
+		{name: "start", create: func(*workspace) error { return nil }, commands: []command{
 			{"help", nil, "--help", 0},
 			{"list", nil, "list", 0},
 			{"init", removeFolder("lab"), "init lab", 0},
 			{"init, with the first step", removeFolder("steps"), "init --step 1 steps", 0},
 			{"the first step fails", nil, "steps", 1},
 		}},
-		{"correct Raft", copyProgram(testdata("variants/actor")), []command{
+		{name: "correct Raft", create: copyProgram(testdata("variants/actor")), commands: []command{
 			{"one part, after an edit", editRaft, "election", 0},
 			{"the whole lab, after an edit", editRaft, ".", 0},
 			{"the whole lab, unchanged", nil, ".", 0},
@@ -35,20 +35,22 @@ func studentInputs() []input {
 			{"--prints, a short run", nil, "election/reelection --seeds 1 --prints=log", 0},
 			{"--prints, a long run", nil, "partition/figure8_unreliable --seeds 1 --prints=log", 0},
 		}},
-		{"correct service", copyProgram(testdata("variants/polling"), testdata("correct-kv")), []command{
+		{name: "correct service", create: copyProgram(testdata("variants/polling"), testdata("correct-kv")), commands: []command{
 			{"one test, after an edit", editRaft, "--lab kv service/basic", 0},
 			{"the whole lab, after an edit", editRaft, "--lab kv", 0},
 			{"vet", nil, "--lab kv vet", 0},
 		}},
 		failingInput("short failure", "vote-not-saved", "persistence"),
 		failingInput("long failure", "back-up-by-one", "partition"),
-		{"busy loop", plantBug("applier-spins"), []command{{"the whole lab, after an edit", editRaft, ".", 1}}},
+		{name: "busy loop", create: plantBug("applier-spins"), commands: []command{
+			{"the whole lab, after an edit", editRaft, ".", 1},
+		}},
 	}
 }
 
 // failingInput returns the commands with which a student examines a planted bug, which fails the given part.
 func failingInput(name, bug, part string) input {
-	return input{name, plantBug(bug), []command{
+	return input{name: name, create: plantBug(bug), commands: []command{
 		{"the whole lab, after an edit", editRaft, ".", 1},
 		{"one part, and --save", editRaft, part + " --save saved.zip", 1},
 		{"replay", nil, "replay saved.zip", 1},
