@@ -404,7 +404,7 @@ const zh: PlayerMessages = {
   idle: (leader) => `${leader} 是领导者。它用心跳告诉其他服务器自己还活着。`,
   idleAlone: (leader) => `${leader} 仍是领导者，但没有任何服务器能收到它的心跳。`,
   idleWithOldLeader: (leader, term, old, oldTerm) =>
-    `${leader} 领导任期 ${term}。${old} 不知情，仍在领导任期 ${oldTerm}。`,
+    `${leader} 是任期 ${term} 的领导者。${old} 不知情，仍是任期 ${oldTerm} 的领导者。`,
   stop: '。',
   why: {
     campaign: '它的选举计时器到时了，于是请求投票。',
