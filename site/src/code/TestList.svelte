@@ -46,7 +46,7 @@
   const m = $derived(codeMessages(lang));
 
   const rows = $derived(testRows(runs, outcomes, verdict?.result));
-  const showsPoints = $derived(verdict && !stoppedEarly(verdict.result));
+  const showsPoints = $derived(verdict && !stale && !stoppedEarly(verdict.result));
 
   /** The name of the test that the learner clicked, or ''. */
   let chosenName = $state('');
@@ -112,9 +112,10 @@
   <ul>
     {#each rows as row (row.name)}
       {@const { status } = row}
-      <li data-test={row.name} data-status={status}>
-        <span class="mark {status}">
-          {statusLabel(m, row)}
+      {@const isEarlier = stale && hasOutcome(row)}
+      <li data-test={row.name} data-status={isEarlier ? undefined : status}>
+        <span class="mark {isEarlier ? 'earlier' : status}">
+          {isEarlier ? m.earlier(statusLabel(m, row)) : statusLabel(m, row)}
         </span>
         {#if hasOutcome(row)}
           <button
@@ -194,6 +195,11 @@
   .mark {
     min-inline-size: 2.5rem;
     font-weight: 650;
+  }
+  .mark.earlier {
+    color: var(--quiet);
+    font-weight: inherit;
+    white-space: nowrap;
   }
   button {
     min-block-size: 24px;

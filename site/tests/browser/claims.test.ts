@@ -265,6 +265,7 @@ class Bench {
       claims,
       hasRun ? [gradeAfresh(folderWith(this.version), '--run', `^${this.test}$`)] : [],
     );
+    if (!hasRun) assert.equal(await page.locator('.tests [data-status=passed]').count(), 0, 'no row passes');
     if (this.lastRun) assert.deepEqual(await readWork(page), this.workAfterRun, 'only a run causes work');
   }
 }
