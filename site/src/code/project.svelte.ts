@@ -48,7 +48,7 @@ export class Project {
    * another tab's changes.
    */
   private savedFiles: Files;
-  /** The backups of closed tabs that this tab opened with. See SavedFolder.recovered. */
+  /** The backups of closed tabs that this tab opened with, until it stores their edits. See SavedFolder.recovered. */
   private recovered: string[] = [];
   /** The channel on which tabs notify each other of a new revision. */
   private channel: BroadcastChannel | undefined;
@@ -200,6 +200,7 @@ export class Project {
     }
 
     this.savedFiles = folder.files;
+    this.recovered = [];
     this.channel?.postMessage(this.revision);
     requestPersistentStorage();
     // If the files changed during the save, another save follows.

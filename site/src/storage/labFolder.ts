@@ -34,7 +34,8 @@ export interface SavedFolder {
 interface Backup extends SavedFolder {
   /**
    * The earlier text of each file that the tab had changed or removed, or null for a file that it had added. Together
-   * with `files`, it gives the common ancestor for a merge. Earlier releases didn't store it.
+   * with `files`, it gives the common ancestor for a merge. It is absent if the ancestor is unknown, and in the
+   * backups of earlier releases.
    */
   before?: Record<string, string | null>;
 }
@@ -65,8 +66,11 @@ export function writeUnloadBackup({ recovered, ...folder }: Required<SavedFolder
   const before = Object.fromEntries(
     changedFiles(saved, folder.files).map((name) => [name, saved[name] ?? null]),
   );
+  // Recovered files were never stored, so they are no common ancestor. A merge would take their edits for old text,
+  // and replace them with another tab's.
+  const backup: Backup = recovered.length > 0 ? folder : { ...folder, before };
   try {
-    localStorage.setItem(`${NAME}-${folder.by}`, JSON.stringify({ ...folder, before } satisfies Backup));
+    localStorage.setItem(`${NAME}-${folder.by}`, JSON.stringify(backup));
     removeBackups(recovered);
     return true;
   } catch {

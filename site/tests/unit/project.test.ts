@@ -141,3 +141,19 @@ test('a closed tab’s last edit is merged with another tab’s edit of a differ
   writeUnloadBackup({ files, revision, by: 'closed', change: 1, recovered: [] }, saved);
   assert.deepEqual((await load())!.files, { ...files, 'server.go': 'open tab' });
 });
+
+test('an edit that was recovered on a full disk survives another tab’s later save', async (t) => {
+  const browser = fakeBrowser();
+  const saved = { 'raft.go': 'old' };
+  const revision = await save({ files: saved, revision: 0 });
+
+  browser.quota = 0;
+  await edit(await openTab(t), 'raft.go', 'recovered work');
+  await edit(await openTab(t), 'log.go', 'later work');
+
+  browser.quota = Infinity;
+  await save({ files: { ...saved, 'other.go': 'other tab' }, revision });
+  const texts = Object.values((await load())!.files);
+  for (const text of ['recovered work', 'later work', 'other tab'])
+    assert.ok(texts.includes(text), `${text} in ${texts}`);
+});
