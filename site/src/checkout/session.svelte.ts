@@ -173,10 +173,10 @@ export class CheckoutSession {
     return rows.find(({ name }) => name === test) ?? this.earlierRows.get(`${this.choice.lab} ${test}`);
   }
 
-  /** Finds out whether the student has edited the folder since the last run. */
+  /** Finds out whether the student has edited the folder since it was last read. */
   async lookForEdits(): Promise<void> {
     const { grading, source } = this;
-    if (source.kind !== 'handle' || !grading.subject || this.looksForEdits) return;
+    if (source.kind !== 'handle' || !this.contents || this.looksForEdits) return;
 
     // An unreadable folder counts as changed. The next run reports the error.
     this.looksForEdits = true;
