@@ -19,8 +19,11 @@ const KEY = 'raftlab-finale';
 /** The number of verdicts to keep. It is enough for several drafts, and for edits that the learner undoes. */
 const MAX_ENTRIES = 20;
 
-const hashOf = (files: Files): number =>
-  hashText(JSON.stringify(Object.entries(files).sort(([a], [b]) => (a < b ? -1 : 1))));
+/** Identifies the code and the tests. The path of the toolchain's index changes whenever the grader does. */
+function hashOf(files: Files): number {
+  const sorted = Object.entries(files).sort(([a], [b]) => (a < b ? -1 : 1));
+  return hashText(JSON.stringify([TOOLCHAIN_INDEX_PATH, sorted]));
+}
 
 /** Returns the stored verdicts, newest first. */
 function readEntries(): Entry[] {
