@@ -149,7 +149,7 @@ export class ExercisePageState implements CheckedPage {
   /** The first earlier exercise that the learner skipped: it has no code in this draft, and was never passed. */
   readonly firstSkipped = $derived.by(() =>
     this.earlierExercises.find(
-      (s) => isUntouched(s, this.drafts.files) && !this.doneIds.has(`steps/${s.name}`),
+      (s) => isUntouched(s, this.drafts.files) && !hasPassed(this.itemOf(s), this.doneIds),
     ),
   );
   /** All exercises up to and including `exercise`. */
@@ -183,6 +183,10 @@ export class ExercisePageState implements CheckedPage {
     if (this.showingFinale || this.repeatsFinaleTests) exams = this.items.filter((s) => s.kind === 'exam');
     return [...new Set(exams)].flatMap((s) => this.exerciseOf(s).exam);
   });
+
+  private itemOf(exercise: Exercise): CourseItem {
+    return this.items.find((s) => s.name === exercise.name)!;
+  }
 
   private exerciseOf(item: CourseItem): Exercise {
     return this.exerciseSet.steps[item.exerciseNumber! - 1]!;
