@@ -261,6 +261,16 @@
           {@render logButton(result)}
         </div>
       {/if}
+    {:else if ownFailure && grading.verdict && !grading.phase}
+      <!-- An edit has stopped the search for the cause. The learner still needs the failure. -->
+      <div class="card" class:wrong={isCurrent} data-verdict={isCurrent ? 'unexplained' : 'edited'}>
+        {#if isCurrent}
+          <h2>{m.stillFails}</h2>
+        {:else}
+          <p class="edited">{cm.stale}</p>
+        {/if}
+        <FailureView {lang} failure={bareFailure(ownFailure)} />
+      </div>
     {/if}
   </div>
 </EditorPane>
