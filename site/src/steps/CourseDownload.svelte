@@ -20,8 +20,8 @@
   const t = $derived(exerciseMessages(lang));
   const { courses, finale: words } = $derived(exerciseSet);
   let isSaved = $state(false);
-  /** While the tests run, warn only a learner who has already taken the code. */
-  const warns = $derived(tests.state === 'failed' || (tests.state === 'running' && isSaved));
+  /** Without a verdict, warn only a learner who has already taken the code. */
+  const warns = $derived(tests.state === 'failed' || (tests.state !== 'passed' && isSaved));
   let chosen = $state(0);
   const course = $derived(courses[chosen]!);
   const converted = $derived(convertForCourse(course, files));

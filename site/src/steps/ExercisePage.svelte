@@ -91,6 +91,7 @@
   const finaleHeading = $derived.by(() => {
     if (drafts.sharedFiles) return t.theirRaft;
     if (finaleTests.state === 'failed') return exerciseSet.finale.failing;
+    if (finaleTests.state !== 'passed') return t.untestedRaft;
     return ownExercises.length === exerciseSet.steps.length ? exerciseSet.finale.built : t.completeRaft;
   });
   const finaleNeedsTests = $derived(showingFinale && !drafts.sharedFiles && finaleTests.state === 'running');

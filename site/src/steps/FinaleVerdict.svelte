@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The finale's note on the lab's tests: they are running, have passed or have failed.
+  // The finale's note on the lab's tests: they are running, have passed, have failed or couldn't run.
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import { asSentence } from '../player/format.ts';
@@ -45,7 +45,10 @@
       <Announce text={words.passed} isVerdict />
     {/if}
     <p class="note">✓ {words.passed}</p>
-  {:else if tests.state === 'running'}
+  {:else if tests.state === 'error'}
+    <Announce text={t.noVerdict} />
+    <p class="note">{t.noVerdict}</p>
+  {:else}
     <p class="note">
       <!-- Some screen readers announce each change of a progress bar. -->
       <progress value={tests.progress} aria-hidden="true"></progress>

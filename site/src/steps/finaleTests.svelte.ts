@@ -19,7 +19,7 @@ export class FinaleTests {
   /** This page's last verdict. The storage may have refused it. */
   private last = $state.raw<{ subject: Subject; verdict: FinaleVerdict }>();
 
-  /** Whether the tests ended without a verdict, for example after a failed download. Each visit tries again. */
+  /** Whether the tests ended without a verdict, for example because a worker crashed. Each visit tries again. */
   hasError = $state(false);
 
   private readonly page: CheckedPage;
@@ -36,9 +36,13 @@ export class FinaleTests {
     const isLast = standingOf(this.last?.subject, subjectOf(files)) === 'current';
     return isLast ? this.last!.verdict : readFinaleVerdict(files);
   });
+  /** The state 'error' says nothing about the code: the tests couldn't start or finish. */
   readonly state = $derived.by(() => {
-    if (!this.verdict) return this.hasError ? 'failed' : 'running';
-    return this.verdict.status === 'passed' ? 'passed' : 'failed';
+    if (this.verdict) return this.verdict.status === 'passed' ? 'passed' : 'failed';
+
+    const { compilerReady, error } = this.page.workbench.downloads;
+    const lacksCompiler = !compilerReady && Boolean(error);
+    return this.hasError || lacksCompiler ? 'error' : 'running';
   });
 
   /** Stores the verdict of all exams' tests on some code. */

@@ -10,6 +10,7 @@ import type { Page } from 'playwright-core';
 import type { Files } from '../../src/grader/api.ts';
 import { fillGap, solvedFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
+import { exerciseMessages } from '../../src/steps/messages.ts';
 import { cases } from '../cases.ts';
 import { COMMAND_TIMEOUT_MS, GRADE } from '../tools.ts';
 import { Cli } from '../unit/graders.ts';
@@ -162,8 +163,13 @@ for (const seed of SEEDS)
     /** The page's downloads at the last check, or undefined after a reload. */
     let downloads: number | undefined;
     const checkClaims = async (): Promise<void> => {
-      const tests = page.locator('.finale-tests');
-      const wasRunning = (await tests.getAttribute('data-state')) === 'running';
+      // Read the state and the heading at once, because the tests may end at any moment.
+      const first = await page.locator('.finale-tests').evaluate((tests) => ({
+        state: tests.getAttribute('data-state'),
+        heading: tests.parentElement!.querySelector('h2')!.textContent,
+      }));
+      const wasRunning = first.state === 'running';
+      if (wasRunning) assert.equal(first.heading, exerciseMessages('en').untestedRaft);
       await page.locator('.finale-tests:not([data-state=running])').waitFor({ state: 'attached' });
 
       const status = gradeAfresh({ ...draftWith(version), 'raft-step.txt': '26\n' });
