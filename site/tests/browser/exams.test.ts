@@ -199,16 +199,16 @@ async function openFinaleAfterRewrite(own: Files, passed: string[] = []): Promis
 
 const finaleTestsAre = (state: string) => page.locator(`.finale-tests[data-state=${state}]`).waitFor();
 
-test('the finale congratulates at once, and runs the last tests while the learner plays', async () => {
+test('the finale runs the last tests while the learner plays, and then congratulates', async () => {
   const { finale } = exerciseSet;
   const own = solvedFolder(exerciseSet, exerciseSet.steps.length);
   await openFinaleAfterRewrite(own, ['steps/install']);
   await finaleTestsAre('running');
-  await page.getByRole('heading', { name: finale.built }).waitFor();
   assert.equal(await page.getByText(finale.unproven).count(), 0);
 
   assert.equal(await steps.act(), 'Nothing was lost');
   await finaleTestsAre('passed');
+  await page.getByRole('heading', { name: finale.built }).waitFor();
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 30, 'all steps and exams');
   assert.deepEqual(await findAxeViolations(page), []);
 
