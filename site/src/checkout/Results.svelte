@@ -125,6 +125,9 @@
       case 'reference':
         session.choose({ onReference: true });
         return session.run();
+      case 'seeds':
+        session.seeds = link.seeds;
+        return session.run();
       case 'rest':
         return session.runRest();
       default:

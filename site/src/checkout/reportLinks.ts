@@ -6,6 +6,7 @@ export type ReportLink =
   | { kind: 'test' | 'replay'; test: string; seed: number }
   | { kind: 'part'; part: string }
   | { kind: 'hints'; hints: number }
+  | { kind: 'seeds'; seeds: number }
   | { kind: 'prints'; test?: string }
   | { kind: 'races' | 'verbose' | 'rest' | 'reference' };
 
@@ -30,9 +31,11 @@ export function splitAtLinks(text: string, files: string[], parts: string[]): Pi
       (test, seed) => ({ kind: 'replay', test, seed: Number(seed ?? 1) }),
     ],
     [String.raw`grade\s+race(?: \w+/\w+(?: --seed \d+)?)?${LAB_FLAGS}`, () => ({ kind: 'races' })],
-    [String.raw`grade\s+vet|--verbose`, () => ({ kind: 'verbose' })],
+    [String.raw`grade\s+vet|--verbose|(?<![\w-])-v\b`, () => ({ kind: 'verbose' })],
     [String.raw`grade\s+(\w+)`, (part) => parts.includes(part) && { kind: 'part', part }],
     [String.raw`--hints\s+(\d+)`, (hints) => ({ kind: 'hints', hints: Number(hints) })],
+    // With one seed, the flag belongs to a command that repeats a run.
+    [String.raw`--seeds\s+(\d+)`, (seeds) => Number(seeds) > 1 && { kind: 'seeds', seeds: Number(seeds) }],
     [String.raw`--all\b`, () => ({ kind: 'rest' })],
     [String.raw`--prints\b`, () => ({ kind: 'prints' })],
     [String.raw`--raft\s+reference`, () => ({ kind: 'reference' })],

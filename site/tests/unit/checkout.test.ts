@@ -105,6 +105,10 @@ test('a report’s lines and commands become links, in any order and with the te
     ['--hints 2', { kind: 'hints', hints: 2 }],
     ['--all', { kind: 'rest' }],
     ['--raft reference', { kind: 'reference' }],
+    ['--seeds 100', { kind: 'seeds', seeds: 100 }],
+    ['-v', { kind: 'verbose' }],
+    ['--seeds 1'],
+    ['pre-vote'],
     ['sync/mutex.go:12'],
     ['grade paused <b>it</b>'],
   ];
