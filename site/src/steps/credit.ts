@@ -1,6 +1,6 @@
-// Decides which of the exercises' code is the learner's own work. A draft may have our solutions of the earlier
-// exercises, after "Start here from working code" or "grade init --step". A draft doesn't record who wrote a gap, so a
-// gap counts as ours if it has all lines of our solution, unless the learner has checked that exercise.
+// Decides which of the exercises' code is the learner's own work. After "Start here from working code", a draft
+// has our solutions of its first exercises (givenCounts.ts). Such a gap counts as ours while it has all lines of our
+// solution. Every other gap is the learner's, because a natural answer often has exactly our lines.
 import type { Files } from '../grader/api.ts';
 import type { CourseItem } from '../lesson/curriculum.ts';
 import { addedLines } from '../storage/files.ts';
@@ -12,12 +12,16 @@ function hasOurSolution(exercise: Exercise, files: Files): boolean {
   return solution !== '' && addedLines(solution, findGap(exercise, files)?.code ?? '').trim() === '';
 }
 
-/** Returns the exercises that the learner wrote. `isChecked` reports whether the learner passed an exercise's check. */
-export const findOwnExercises = (
+/** Returns the exercises that the learner wrote, in a draft whose first `givenCount` exercises were given. */
+export const findOwnExercises = (exercises: Exercise[], files: Files, givenCount: number): Exercise[] =>
+  exercises.filter((s) => s.number > givenCount || !hasOurSolution(s, files));
+
+/** Returns the exercises that a pass may finish: the learner's own, and those named in `checked`. */
+export const findCreditedExercises = (
   exercises: Exercise[],
-  files: Files,
-  isChecked: (exercise: Exercise) => boolean,
-): Exercise[] => exercises.filter((s) => isChecked(s) || !hasOurSolution(s, files));
+  own: Exercise[],
+  checked: string[],
+): Exercise[] => exercises.filter((s) => own.includes(s) || checked.includes(s.name));
 
 /** Counts the lines that the learner added to the exercises' gaps. Blank lines don't count. */
 export const countWrittenLines = (exercises: Exercise[], files: Files): number =>

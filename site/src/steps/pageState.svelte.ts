@@ -44,7 +44,7 @@ import { BackgroundTests } from './backgroundTests.svelte.ts';
 import { type FailedRun, findSuspects } from './blame.ts';
 import type { CheckedPage, CheckResult, Layout } from './checkedPage.ts';
 import { CheckRunner } from './checkRunner.svelte.ts';
-import { findEarnedItems, findOwnExercises } from './credit.ts';
+import { findCreditedExercises, findEarnedItems, findOwnExercises } from './credit.ts';
 import { ExamState } from './examState.svelte.ts';
 import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
 import { FinaleTests } from './finaleTests.svelte.ts';
@@ -57,6 +57,7 @@ import {
   STUBS_FILE,
   solvedFolder,
 } from './folder.ts';
+import { readGivenCount, writeGivenCount } from './givenCounts.ts';
 import { decodeFolderLink, LINK_LIMIT } from './link.ts';
 import { exerciseMessages } from './messages.ts';
 import { recordingUrl } from './recordings.ts';
@@ -208,20 +209,22 @@ export class ExercisePageState implements CheckedPage {
     return this.doneItems.has(item);
   }
 
-  /** Returns the exercises that the learner wrote in `files`. `checked` is an item whose check has just passed. */
-  ownExercises(files: Files, checked?: CourseItem): Exercise[] {
-    const names = [
-      ...[...this.doneItems, checked].map((s) => s?.name),
-      // A later check may end first, and then stops these checks.
-      ...this.background.pending.filter((check) => check.ownTestsPassed).map((check) => check.exercise.name),
-    ];
-    return findOwnExercises(this.exerciseSet.steps, files, (s) => names.includes(s.name));
+  /** Returns the exercises that the learner wrote in `files`, which belong to the active draft. */
+  ownExercises(files: Files): Exercise[] {
+    return findOwnExercises(this.exerciseSet.steps, files, readGivenCount(this.drafts.activeIndex));
   }
 
   /** Records the learner's own share of the work in `files`, which have passed the check of `item`. */
   savePass(item: CourseItem, files: Files): void {
     const { items } = this;
-    const earned = findEarnedItems(items, item, this.ownExercises(files, item));
+    // A learner who checks a given exercise may have written our lines again.
+    const checked = [
+      ...[...this.doneItems, item].map((s) => s.name),
+      // A later check may end first, and then stops these checks.
+      ...this.background.pending.filter((check) => check.ownTestsPassed).map((check) => check.exercise.name),
+    ];
+    const credited = findCreditedExercises(this.exerciseSet.steps, this.ownExercises(files), checked);
+    const earned = findEarnedItems(items, item, credited);
     storedProgress.add(idsToStore(items, earned, this.doneIds));
     if (item === this.lastItem && !this.hasFinale) storedProgress.add([FINALE_ID]);
   }
@@ -544,7 +547,9 @@ export class ExercisePageState implements CheckedPage {
 
   /** Adds and opens a draft in which the earlier exercises are solved. */
   startFresh(): void {
-    this.addDraft(solvedFolder(this.exerciseSet, this.earlierExercises.length), this.item);
+    const givenCount = this.earlierExercises.length;
+    this.addDraft(solvedFolder(this.exerciseSet, givenCount), this.item);
+    writeGivenCount(this.drafts.activeIndex, givenCount);
   }
 
   /** Imports a zip or a backup. A backup's draft opens at the first unfinished exercise. */

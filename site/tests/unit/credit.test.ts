@@ -2,7 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CourseItem, finishedItems, hasReachedFinale, idsToStore } from '../../src/lesson/curriculum.ts';
-import { countWrittenLines, findEarnedItems, findOwnExercises } from '../../src/steps/credit.ts';
+import {
+  countWrittenLines,
+  findCreditedExercises,
+  findEarnedItems,
+  findOwnExercises,
+} from '../../src/steps/credit.ts';
 import { fillGap, solvedFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 
@@ -15,11 +20,12 @@ const items = steps.flatMap(({ name, exam }) => [
 ]) as CourseItem[];
 
 /** Passes the checks of the named items in turn, and returns the names of the finished items. */
-function pass(done: Set<string>, names: string[], files = solved): string[] {
+function pass(done: Set<string>, names: string[], files = solved, givenCount = steps.length): string[] {
   for (const name of names) {
     const checked = [name, ...[...finishedItems(items, done)].map((item) => item.name)];
-    const own = findOwnExercises(steps, files, (s) => checked.includes(s.name));
-    const earned = findEarnedItems(items, items.find((item) => item.name === name)!, own);
+    const own = findOwnExercises(steps, files, givenCount);
+    const credited = findCreditedExercises(steps, own, checked);
+    const earned = findEarnedItems(items, items.find((item) => item.name === name)!, credited);
     for (const id of idsToStore(items, earned, done)) done.add(id);
   }
   return [...finishedItems(items, done)].map((item) => item.name);
@@ -30,8 +36,12 @@ test('a learner who starts step 26 from working code finishes only that step and
   assert.deepEqual(pass(done, ['install', 'exam-compaction']), ['install', 'exam-compaction']);
   assert.ok(hasReachedFinale(items, done));
 
-  const own = findOwnExercises(steps, solved, (s) => s.name === 'install');
+  const own = findOwnExercises(steps, solved, steps.length - 1);
   assert.equal(countWrittenLines(own, solved), steps.at(-1)!.solution.match(/\S.*/g)!.length);
+});
+
+test('the last exam finishes everything in a draft that was given nothing, even with our exact solutions', () => {
+  assert.equal(pass(new Set(), ['exam-compaction'], solved, 0).length, items.length);
 });
 
 test('an exam on our code alone finishes nothing', () => {
