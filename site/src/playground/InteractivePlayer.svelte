@@ -61,6 +61,8 @@
     onact?: (() => void) | undefined;
     /** Called by Undo once the run has no action left to undo. Without it, Undo is then disabled. */
     onundorun?: (() => void) | undefined;
+    /** Called by Redo once the run has no action left to redo. Without it, Redo is then disabled. */
+    onredorun?: (() => void) | undefined;
     /** The action that the learner should perform next, such as "crash leader". It gets a highlighted button. */
     suggestedAction?: string;
     /** Actions that get their own button, such as "propose * 1 a". A * stands for the selected server. */
@@ -85,6 +87,7 @@
     selectedMessage = $bindable(0),
     onact,
     onundorun,
+    onredorun,
     suggestedAction = '',
     quickActions = [],
     leadingTools,
@@ -271,7 +274,8 @@
   }
 
   async function redo(): Promise<void> {
-    seekToAction(await session.redo(), m.redone);
+    if (session.canRedo) seekToAction(await session.redo(), m.redone);
+    else onredorun?.();
   }
 
   async function reset(): Promise<void> {
@@ -344,7 +348,7 @@
       </button>
       <button
         type="button"
-        aria-disabled={!canRedo}
+        aria-disabled={!canRedo && !onredorun}
         onclick={redo}
         title="{m.redo} (Ctrl+Y)"
         aria-label={m.redo}

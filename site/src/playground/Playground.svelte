@@ -60,6 +60,9 @@
   let at = 0;
   /** The last run with actions of the visitor that a scenario or a new cluster replaced. Undo returns to it. */
   let replacedRun = $state.raw<SavedRun>();
+  /** The runs that Undo has left, in that order. Their sessions stay open, because only they can redo their actions. */
+  let undoneRuns = $state.raw<{ session: LiveSession; playhead: Playhead; scenario: number }[]>([]);
+  const isUndone = (s: LiveSession | null): boolean => undoneRuns.some((run) => run.session === s);
   let root: HTMLElement;
   /** Whether the default cluster is open and the visitor has not acted on it yet. The caption then shows a hint. */
   let untouched = $state(false);
@@ -77,17 +80,13 @@
     try {
       const created = await LiveSession.create(script);
       const startTime = await prepare?.(created);
-      start =
+      const playhead =
         startTime === undefined
           ? sharedPlayhead(created)
           : { time: startTime, at: created.model.countAt(startTime) };
-      session?.close();
-      session = created;
+      show(created, playhead);
       watchActions(created);
 
-      servers = created.initialScript.servers;
-      clients = created.initialScript.clients;
-      seed = Number(created.initialScript.seed);
       untouched = false;
       errorText = '';
       return true;
@@ -96,6 +95,17 @@
       errorText = e instanceof NoWasmError ? m.noWasm : m.failed(e instanceof Error ? e.message : String(e));
       return false;
     }
+  }
+
+  /** Puts a session in the place of the open one. */
+  function show(next: LiveSession, playhead: Playhead | undefined): void {
+    if (!isUndone(session)) session?.close();
+    session = next;
+    start = playhead;
+
+    servers = next.initialScript.servers;
+    clients = next.initialScript.clients;
+    seed = Number(next.initialScript.seed);
   }
 
   /** Returns the position at which a run was shared. A link can be edited, so the position is kept within the run. */
@@ -122,15 +132,43 @@
   /** Keeps the open run for Undo, if the visitor has acted on it. Call it before another run takes its place. */
   function keepForUndo(): void {
     if (session && session.userActions.length > 0) replacedRun = describeRun(session);
+    dropUndoneRuns();
+  }
+
+  function dropUndoneRuns(): void {
+    for (const run of undoneRuns) run.session.close();
+    undoneRuns = [];
   }
 
   async function returnToReplacedRun(): Promise<void> {
-    dropLink();
-    const opened = await openSaved({ ...replacedRun!, playing: false });
-    if (!opened) return;
-    notice = m.runIsBack;
+    // A second click arrives while the first one's run is still opening.
+    if (isUndone(session)) return;
 
-    // The new player has a new Undo button, so the focus is lost.
+    dropLink();
+    undoneRuns = [...undoneRuns, { session: session!, playhead: { time, at }, scenario }];
+    const opened = await openSaved({ ...replacedRun!, playing: false });
+    if (opened) await reportReturn(m.runIsBack);
+    else undoneRuns = undoneRuns.slice(0, -1);
+  }
+
+  async function returnToUndoneRun(): Promise<void> {
+    if (isUndone(session)) return;
+
+    dropLink();
+    const run = undoneRuns.at(-1)!;
+    undoneRuns = undoneRuns.slice(0, -1);
+    replacedRun = describeRun(session!);
+    playing = false;
+    untouched = false;
+    scenario = run.scenario;
+    show(run.session, run.playhead);
+    await reportReturn(m.laterRunIsBack);
+  }
+
+  async function reportReturn(text: string): Promise<void> {
+    notice = text;
+
+    // The new player has new Undo and Redo buttons, so the focus is lost.
     await tick();
     root.querySelector<HTMLElement>('.raftlab-player')?.focus({ preventScroll: true });
   }
@@ -253,10 +291,13 @@
           : parseRun(new TextDecoder().decode((await fetchRun(id)).bytes));
       if (!shared) return false;
 
+      const replacedBefore = replacedRun;
+      keepForUndo();
       playing = false;
       shortUrl = '';
       scenario = -1;
       const opened = await open(shared.script);
+      if (!opened) replacedRun = replacedBefore;
       if (!opened && downloadFailed) return true;
       if (!opened) throw new LinkError('broken');
 
@@ -281,7 +322,10 @@
       const opened = (await openFromUrl()) || (await resume());
       if (!opened) await openPreset(-1);
     })();
-    return () => session?.close();
+    return () => {
+      dropUndoneRuns();
+      session?.close();
+    };
   });
 </script>
 
@@ -354,7 +398,9 @@
           at = records;
           time = t;
         }}
+        onact={dropUndoneRuns}
         onundorun={replacedRun && returnToReplacedRun}
+        onredorun={undoneRuns.length > 0 ? returnToUndoneRun : undefined}
         customCaption={untouched && time >= INITIAL_SCRIPT_END ? instruction : undefined}
       />
     {/key}
