@@ -662,6 +662,30 @@ test('Undo returns from a scenario to the visitor’s run, even after a reload',
   await tab.getByRole('button', { name: 'Undo', disabled: true }).waitFor();
 });
 
+test('Redo returns to the run that Undo has left, with its actions', async (t) => {
+  const tab = await openDefault(t);
+  const press = (name: string) => tab.getByRole('button', { name }).click();
+  await selectServer(tab, 3);
+  await button(tab, 'Crash').click();
+  await tab.waitForSelector('.down[data-name=S3]');
+  await tab.getByLabel('Scenario').selectOption({ label: 'Split vote' });
+  await tab.waitForSelector('.down[data-name=S3]', { state: 'detached' });
+  await selectServer(tab, 2);
+  await button(tab, 'Crash').click();
+  await tab.waitForSelector('.down[data-name=S2]');
+
+  await press('Undo');
+  await tab.waitForSelector('[data-name=S2]:not(.down)');
+  await press('Undo');
+  await tab.waitForSelector('.down[data-name=S3]');
+  await press('Redo');
+  await tab.waitForSelector('[data-name=S3]:not(.down)');
+  assert.notEqual(await tab.getByLabel('Scenario').inputValue(), '-1');
+  await press('Redo');
+  await tab.waitForSelector('.down[data-name=S2]');
+  await tab.getByRole('button', { name: 'Redo', disabled: true }).waitFor();
+});
+
 test('on a phone, the list of scenarios stays readable next to “Heal all links”', async (t) => {
   const tab = await openDefault(t);
   await tab.setViewportSize(PHONE);
