@@ -252,6 +252,7 @@
     :global(.workspace .desk.finale[data-pane]) {
       grid-template-areas: "stops" "panes" "cluster";
       grid-template-rows: none;
+      grid-template-columns: minmax(0, 1fr);
       grid-auto-rows: max-content;
     }
     :global(.desk.finale > .text) {
