@@ -40,22 +40,22 @@ func studentInputs() []input {
 			{"the whole lab, after an edit", editRaft, "--lab kv", 0},
 			{"vet", nil, "--lab kv vet", 0},
 		}},
-		failingInput("short failure", "vote-not-saved", "persistence"),
-		failingInput("long failure", "back-up-by-one", "partition"),
+		failingInput("short failure", "vote-not-saved", "persistence/two_candidates"),
+		failingInput("long failure", "back-up-by-one", "partition/figure8_unreliable"),
 		{name: "busy loop", create: plantBug("applier-spins"), commands: []command{
 			{"the whole lab, after an edit", editRaft, ".", 1},
 		}},
 	}
 }
 
-// failingInput returns the commands with which a student examines a planted bug, which fails the given part.
-func failingInput(name, bug, part string) input {
+// failingInput returns the commands with which a student examines a planted bug, which fails the given test.
+func failingInput(name, bug, test string) input {
 	return input{name: name, create: plantBug(bug), commands: []command{
 		{"the whole lab, after an edit", editRaft, ".", 1},
-		{"one part, and --save", editRaft, part + " --save saved.zip", 1},
-		{"replay", nil, "replay saved.zip", 1},
-		{"view", nil, "view saved.zip --html run.html", 0},
-		{"debug", nil, "debug saved.zip --do state", 0},
+		{"one test, after an edit", editRaft, test, 1},
+		{"--prints", nil, test + " --prints=log", 1},
+		{"view", nil, "view " + test + " --html run.html", 0},
+		{"debug", nil, "debug " + test + " --do state", 0},
 	}}
 }
 
