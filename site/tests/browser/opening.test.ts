@@ -55,6 +55,8 @@ test('a service’s bug with a place needs no reference Raft, and the stage mark
   const page = await compare(t, files, 'kv', 'faults/lossy');
   assert.doesNotMatch(await page.innerText('.failure'), /reference Raft/);
   const [, server] = /Server (\d) answers/.exec(await page.innerText('.cause'))!;
+  // A service's lab keeps its cluster collapsed until the learner asks for it.
+  await page.locator('.watch').getByRole('button').click();
   await page.locator('.caption .is-cause').waitFor();
   await page.locator('.cm-activeLine', { hasText: 'kv.change(*op)' }).waitFor();
   assert.equal(await page.locator('.cm-wrong').count(), 0, 'only a panic is marked as an error');
