@@ -1,6 +1,6 @@
 package batch
 
-// This file gives a grade the runs and explanations that its feedback shows.
+// This file loads the runs and explanations for a grade's feedback. The points are calculated without them.
 
 import "slices"
 

@@ -35,8 +35,8 @@ func (s *Store) outline(key string) *Record {
 	return s.outlineOf(key, data, ledger.Hash(data))
 }
 
-// outlineOf returns the outline of the record with the given key, whose file has the content data with the given hash.
-// It returns nil if the record is damaged.
+// outlineOf is like outline, for a caller that has already read the record's file and hashed it. It returns nil if the
+// record is damaged, or has another key.
 func (s *Store) outlineOf(key string, data []byte, hash string) *Record {
 	stored, err := remember(&s.cache.outlines, hash, func() (storedOutline, error) { return s.cache.splitOutline(data) })
 	if err != nil {
