@@ -430,12 +430,15 @@ func playSemester(t *testing.T, r *rand.Rand) {
 		must(nil, s.compare(b, done))
 	}
 
-	// Repeating commands must not change any file.
+	// Repeating commands must not change any file, except for the memo that has the times of the others.
 	must(runCommand(out, s.commands[done[0]]...))
-	files := snapshot(t, out)
+	before := snapshot(t, out)
 	must(runCommand(out, s.start...))
 	must(runCommand(out, s.commands[done[0]]...))
-	checkSameFiles(t, snapshot(t, out), files)
+	after, times := snapshot(t, out), newCache(out).files.file
+	delete(before, times)
+	delete(after, times)
+	checkSameFiles(t, after, before)
 }
 
 // runAndKill runs a command in another process, and kills it some time after it has started up.
