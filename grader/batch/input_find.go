@@ -158,10 +158,14 @@ func (c *Class) addFolder(dir string) error {
 // counts as one submission. This keeps a student from submitting for others with an archive that imitates that of a
 // class.
 func areDownloads(args []string) bool {
-	return !slices.ContainsFunc(args, func(name string) bool {
-		if archive.ByName(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
-			return false
-		}
+	archives := slices.DeleteFunc(slices.Clone(args), func(name string) bool {
+		return archive.ByName(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain
+	})
+	if len(archives) == 1 {
+		return true // addArchive checks how it looks
+	}
+
+	return !slices.ContainsFunc(archives, func(name string) bool {
 		z, err := intake.OpenZip(name)
 		if err != nil {
 			return true

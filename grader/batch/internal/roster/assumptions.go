@@ -259,9 +259,9 @@ func (b *builder) listedCanvasUsers() map[string]bool {
 // download has no other Canvas user, and no table confirms the user ID.
 func (b *builder) markJoinedClasses() {
 	listed := b.listedCanvasUsers()
-	users := make(map[string][]string) // the Canvas user IDs in each download
+	users := make(map[string][]string) // up to two of the Canvas user IDs in each download
 	for _, o := range b.occurrences {
-		if o.System == lms.Canvas && !slices.Contains(users[o.download], o.Number) {
+		if o.System == lms.Canvas && len(users[o.download]) < 2 && !slices.Contains(users[o.download], o.Number) {
 			users[o.download] = append(users[o.download], o.Number)
 		}
 	}

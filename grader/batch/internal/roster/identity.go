@@ -155,19 +155,26 @@ func (r *registry) link(mentions []*mention) {
 			r.index[l] = make(map[string][]*mention)
 		}
 
-		touched := make(map[string]bool)
+		var shared []string // the keys that a new mention has in common with another student
 		for _, m := range r.all[r.linkedCount:] {
+			isOther := func(x *mention) bool { return x.root() != m.root() }
 			for _, key := range l.keys(&m.Person) {
+				if slices.ContainsFunc(r.index[l][key], isOther) {
+					shared = append(shared, key)
+				}
 				r.index[l][key] = append(r.index[l][key], m)
-				touched[key] = true
 			}
 		}
+		if shared == nil {
+			continue
+		}
+		slices.Sort(shared)
 
-		here := make(map[*mention]bool)
+		here := make(map[*mention]bool, len(mentions))
 		for _, m := range mentions {
 			here[m.root()] = true
 		}
-		for _, key := range slices.Sorted(maps.Keys(touched)) {
+		for _, key := range slices.Compact(shared) {
 			if l >= byName {
 				l.mergeMatches(slices.DeleteFunc(r.rootsWithKey(l, key), func(m *mention) bool { return !here[m] }))
 			}

@@ -80,10 +80,12 @@ func findTeamNames(log ledger.Log) map[string]bool {
 // withTeamName returns a, or a copy with the name of a known team if the file's name alone doesn't reveal that team.
 // Moodle names the folder of R&D "Ramp;D". In Canvas's team_1_812_9034_lab.zip, the 1 looks like the user ID.
 func (b *builder) withTeamName(a *ledger.Attempt) *ledger.Attempt {
+	if len(b.teamNames) == 0 || b.teamNames[table.Fold(a.ID)] {
+		return a
+	}
+
 	other := *a
 	switch {
-	case b.teamNames[table.Fold(a.ID)]:
-		return a
 	case a.System == lms.Moodle:
 		other.ID = strings.ReplaceAll(a.ID, "amp;", "&")
 	case a.System == lms.Canvas:

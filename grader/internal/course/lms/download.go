@@ -71,7 +71,17 @@ type Download struct {
 	Earlier []*Submission
 	Unused  []Unused
 	Notes   []i18n.Text // warnings for the instructor
+
+	byAttempt map[attemptID]*Submission // the results of findOrAdd
 }
+
+// An attemptID tells which files of a download belong to the same submission.
+type attemptID struct {
+	system              System
+	id, number, attempt string
+}
+
+func newDownload() *Download { return &Download{byAttempt: make(map[attemptID]*Submission)} }
 
 // Recognised reports whether any submission follows the naming convention of a known system.
 func (d *Download) Recognised() bool {
@@ -176,7 +186,7 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 		return nil, err
 	}
 
-	d := &Download{}
+	d := newDownload()
 	meta, err := gradescopeMetadata(fsys, path.Join(dir, gradescopeFile))
 	if err != nil {
 		d.Notes = append(d.Notes, i18n.Sprintf("%s can't be read to the end: %v", "%s 无法完整读取：%v", gradescopeFile, err))
@@ -227,7 +237,7 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 
 // Single describes one student's archive, using only its file name.
 func Single(name string) *Submission {
-	d := &Download{}
+	d := newDownload()
 	d.add(nil, name, false, "", nil)
 	// Blackboard names the download of a class gradebook_..., which may look like a file name from Canvas.
 	if len(d.Submissions) == 0 || strings.HasPrefix(name, "gradebook_") {
@@ -241,7 +251,7 @@ func Single(name string) *Submission {
 // 451_3 in cs_451_3_ana.zip.
 func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas map[string]bool) {
 	name := path.Base(p)
-	if m := moodleEntry.FindStringSubmatch(name); m != nil {
+	if m := matchIfContains(moodleEntry, "_assignsubmission_", name); m != nil {
 		s := d.findOrAdd(Submission{System: Moodle, ID: m[1], Name: m[1], Number: m[2]})
 		if !dir {
 			s.Files = append(s.Files, File{Path: p, Name: cmp.Or(m[3], name)})
@@ -253,7 +263,7 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 		return
 	}
 
-	if m := blackboardFile.FindStringSubmatch(name); m != nil && !dir {
+	if m := matchIfContains(blackboardFile, "_attempt_", name); m != nil && !dir {
 		fullName, user := readReceipt(fsys, path.Join(path.Dir(p), m[1]+"_attempt_"+m[2]+".txt"))
 		if user == "" || !strings.HasSuffix(m[1], "_"+user) {
 			// Without a matching receipt, split ASSIGNMENT_USER at the last underscore. That is wrong if the user name
@@ -298,6 +308,15 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 	}
 }
 
+// matchIfContains is like pattern.FindStringSubmatch, for a pattern that needs the given word. It is much faster if the
+// name lacks that word.
+func matchIfContains(pattern *regexp.Regexp, word, name string) []string {
+	if !strings.Contains(name, word) {
+		return nil
+	}
+	return pattern.FindStringSubmatch(name)
+}
+
 // readReceipt returns the student's full name and user name from the text file that Blackboard adds to each attempt.
 // The file begins with a line such as "Name: Ada Lovelace (ada)", in any language. Both results are "" if the file is
 // missing or malformed.
@@ -329,13 +348,12 @@ func readReceipt(fsys fs.FS, name string) (fullName, user string) {
 
 // findOrAdd returns the submission with the same student and attempt as s. If there is none, it adds s.
 func (d *Download) findOrAdd(s Submission) *Submission {
-	for _, x := range slices.Backward(d.Submissions) {
-		sameStudent := x.System == s.System && x.ID == s.ID && x.Number == s.Number
-		if sameStudent && x.attempt == s.attempt {
-			x.Late = x.Late || s.Late
-			return x
-		}
+	id := attemptID{s.System, s.ID, s.Number, s.attempt}
+	if x := d.byAttempt[id]; x != nil {
+		x.Late = x.Late || s.Late
+		return x
 	}
+	d.byAttempt[id] = &s
 	d.Submissions = append(d.Submissions, &s)
 	return &s
 }
@@ -387,6 +405,9 @@ func (d *Download) markResubmitted(files []File) {
 // replaces lab.zip. But node-2.go doesn't replace node-1.go, because students may number their source files
 // themselves.
 func replaces(name, old string) bool {
+	if name == old {
+		return false
+	}
 	a := numberedName.FindStringSubmatch(name)
 	b := numberedName.FindStringSubmatch(old)
 	if a == nil || b == nil {

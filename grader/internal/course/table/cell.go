@@ -14,7 +14,17 @@ import (
 )
 
 // Clean trims s, collapses each run of white space to one space, and normalizes the result to Unicode NFC.
-func Clean(s string) string { return norm.NFC.String(strings.Join(strings.Fields(s), " ")) }
+func Clean(s string) string {
+	if isASCIIWord(s) {
+		return s
+	}
+	return norm.NFC.String(strings.Join(strings.Fields(s), " "))
+}
+
+// isASCIIWord reports whether s has only visible ASCII characters, as most IDs and addresses do.
+func isASCIIWord(s string) bool {
+	return !strings.ContainsFunc(s, func(r rune) bool { return r <= ' ' || r > '~' })
+}
 
 // Fold normalizes s for comparison. It keeps only letters and digits, in lowercase and without accents. For example,
 // "José O'Neil" becomes "joseoneil".

@@ -171,8 +171,9 @@ func errNoHeader(rows []Row, kind *Kind) error {
 // bestHeader finds the row that contains the most column names of k. It returns an empty table with that header, and
 // the row's line number. The table is nil if no row contains the required columns.
 func (k *Kind) bestHeader(rows []Row) (best *Table, line int) {
+	names := k.foldedNames()
 	for _, row := range rows {
-		if t := k.parseHeader(row); t.hasMoreColumns(best) {
+		if t := k.parseHeader(row, names); t.hasMoreColumns(best) {
 			best, line = t, row.Line
 		}
 	}
@@ -184,8 +185,20 @@ func (t *Table) hasMoreColumns(other *Table) bool {
 	return t != nil && (other == nil || len(t.columns) > len(other.columns))
 }
 
-// parseHeader returns an empty table whose header is the given row, or nil if the row lacks a required column.
-func (k *Kind) parseHeader(row Row) *Table {
+// foldedNames returns the names of each column after Fold, in the order of k.Columns.
+func (k *Kind) foldedNames() [][]string {
+	all := make([][]string, len(k.Columns))
+	for i, c := range k.Columns {
+		for _, name := range c.Names {
+			all[i] = append(all[i], Fold(name))
+		}
+	}
+	return all
+}
+
+// parseHeader returns an empty table whose header is the given row, or nil if the row lacks a required column. `names`
+// is the result of foldedNames.
+func (k *Kind) parseHeader(row Row, names [][]string) *Table {
 	t := &Table{Kind: k, columns: make(map[string]int)}
 	folded := make([]string, len(row.Cells))
 	for i, c := range row.Cells {
@@ -193,9 +206,9 @@ func (k *Kind) parseHeader(row Row) *Table {
 		folded[i] = Fold(c)
 	}
 
-	for _, c := range k.Columns {
-		for _, name := range c.Names {
-			if i := slices.Index(folded, Fold(name)); i >= 0 {
+	for n, c := range k.Columns {
+		for _, name := range names[n] {
+			if i := slices.Index(folded, name); i >= 0 {
 				t.columns[c.Key] = i
 				break
 			}
@@ -221,7 +234,7 @@ func From(kind *Kind, cells [][]string) *Table {
 		return nil
 	}
 
-	t := kind.parseHeader(rows[0])
+	t := kind.parseHeader(rows[0], kind.foldedNames())
 	if t == nil || t.readRows(rows) != nil {
 		return nil
 	}
