@@ -40,8 +40,8 @@
 //
 // Every command calculates all grades again, but avoids the slow work around that. A grade needs only the outline of a
 // record. Memos keep the outlines, the hashes of uploads and the parsed programs, each under a hash of its inputs. And
-// stamps tell which reports are up to date. All of these depend on the contents of files, never on their times, so a
-// results folder can make a command faster, but can't change its output.
+// stamps tell which reports are up to date. All of these depend on the contents of files. A file's times only tell whether
+// it must be read again. So a results folder can make a command faster, but can't change its output.
 //
 // Input files often leave something open, such as which attempt a time belongs to. [Report] lists every assumption
 // that a grade rests on, because a wrong assumption would otherwise change the grade silently. The instructor can

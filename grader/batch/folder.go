@@ -82,6 +82,8 @@ type folder struct {
 	spec         *Spec               // the current tests and settings; nil before the first batch
 	recordKeys   map[string][]string // by submission hash: the keys of its stored results, the preferred one first
 	hasCodeCache map[string]bool     // by submission hash
+	// rosterUsesResults is set if new results can change the attempts in the Roster, as they do for a repacked copy.
+	rosterUsesResults bool
 
 	exceptions   map[*roster.Student]*StudentRules // from the course file, without removed students
 	partChoices  map[*roster.Student][]partChoice  // the attempts that the instructor chose for single parts
@@ -116,7 +118,10 @@ func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
 	f := &folder{store: s, course: c, hasCodeCache: make(map[string]bool)}
 	err := f.setLog(log)
 
-	f.Roster = c.buildRoster(log, f.isUnusable)
+	f.Roster = c.buildRoster(log, func(submission string) bool {
+		f.rosterUsesResults = true
+		return f.isUnusable(submission)
+	})
 	f.findExceptions()
 	f.separateVanished()
 	return f, err
@@ -177,26 +182,30 @@ func (f *folder) finalRecord(submission string) *Record {
 // entry returns two things for a student's attempt: its Entry for the file batch.json, and its stored result. The
 // result is nil if the attempt is not graded yet. Pass a nil attempt for a student who submitted nothing.
 func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
-	e := Entry{Student: studentOf(s, a), Submission: rejectionHash(s.ID, verdict.Nothing)}
+	e := Entry{Student: studentOf(s, a)}
 	if a != nil {
 		e.Submission = a.Submission
+	} else {
+		e.Submission = rejectionHash(s.ID, verdict.Nothing)
 	}
-	e.Key = f.spec.Key(e.Submission)
 
-	r := f.finalRecord(e.Submission)
-	if r == nil && a == nil {
-		r = newRecord(f.spec, e.Submission).reject(nothingSubmitted())
+	if r := f.finalRecord(e.Submission); r != nil {
+		e.Key = r.Key
+		return e, r
+	}
+
+	e.Key = f.spec.Key(e.Submission)
+	if a == nil {
+		return e, newRecord(f.spec, e.Submission).reject(nothingSubmitted())
 	}
 	// If no grading was completed, fall back to a stored result with the verdict Ungraded.
 	for _, key := range append([]string{e.Key}, f.recordKeys[e.Submission]...) {
-		if r == nil {
-			r = f.store.outline(key)
+		if r := f.store.outline(key); r != nil {
+			e.Key = r.Key
+			return e, r
 		}
 	}
-	if r != nil {
-		e.Key = r.Key
-	}
-	return e, r
+	return e, nil
 }
 
 // candidates returns the attempts that can count for a student's grade, from oldest to newest. For a student without

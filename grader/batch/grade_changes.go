@@ -3,18 +3,11 @@ package batch
 // This file tells the instructor why a grade has changed since the previous command.
 
 import (
-	"cmp"
-	"encoding/json"
-	jsonv2 "encoding/json/v2"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
-	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -27,101 +20,6 @@ type Change struct {
 	New    bool      `json:"new,omitempty"`
 	Gone   bool      `json:"gone,omitempty"`
 	Reason i18n.Text `json:"reason,omitzero"`
-}
-
-// A pastBook is the subset of an earlier grades.json that is needed for a comparison with the current grades.
-type pastBook struct {
-	Students []pastGrade `json:"students"`
-
-	// These fields are unexported, so that they are left out when Store.Erase rewrites the file. They could
-	// mention the student whose data is being erased.
-	notes   []i18n.Text
-	uploads []Upload
-	waiting *semester.Waiting // see hasDoubtedRow
-}
-
-// A pastGrade is a student's Grade in a pastBook.
-type pastGrade struct {
-	ID         string          `json:"id"`
-	Key        string          `json:"key"`
-	Submission string          `json:"submission"`
-	Verdict    verdict.Verdict `json:"verdict"`
-	Submitted  time.Time       `json:"submitted,omitzero"`
-	Points     float64         `json:"points"`
-	Max        float64         `json:"max,omitempty"` // 0 if it is unknown
-	Final      float64         `json:"final"`
-	Steps      []i18n.Text     `json:"steps,omitempty"`
-}
-
-// readPastBook reads grades.json or grades.previous.json. It returns nil if the file is missing or can't be parsed.
-// The file is large, so it is decoded one student at a time.
-func (s *Store) readPastBook(name string) *pastBook {
-	file, err := os.Open(filepath.Join(s.dir, name))
-	if err != nil {
-		return nil
-	}
-	defer file.Close()
-
-	// Skip to the key "students".
-	d := json.NewDecoder(file)
-	if open, _ := d.Token(); open != json.Delim('{') {
-		return nil
-	}
-	for key, err := d.Token(); key != "students"; key, err = d.Token() {
-		if err != nil || d.Decode(new(json.RawMessage)) != nil {
-			return nil
-		}
-	}
-
-	b := &pastBook{}
-	// In a grade book without students, the value is null instead of an array.
-	for open, _ := d.Token(); open == json.Delim('[') && d.More(); {
-		var g pastGrade
-		if d.Decode(&g) != nil {
-			return nil
-		}
-		b.Students = append(b.Students, g)
-	}
-	if b.Students == nil {
-		return b
-	}
-
-	fields := map[json.Token]any{"notes": &b.notes, "uploads": &b.uploads, "waiting": &b.waiting}
-	// Consume the bracket that closes the students, and then decode the remaining fields.
-	for _, err := d.Token(); err == nil && d.More(); {
-		key, _ := d.Token() // if Token fails, Decode fails too and ends the loop
-		err = d.Decode(cmp.Or(fields[key], any(new(json.RawMessage))))
-	}
-	return b
-}
-
-// readPastUploads returns the uploads in grades.json, or nil if that file is missing or can't be parsed. Unlike
-// readPastBook, it skips the students without decoding them.
-func (s *Store) readPastUploads() []Upload {
-	file, err := os.Open(filepath.Join(s.dir, "grades.json"))
-	if err != nil {
-		return nil
-	}
-	defer file.Close()
-
-	var book struct {
-		Uploads []Upload `json:"uploads"`
-	}
-	if jsonv2.UnmarshalRead(file, &book) != nil {
-		return nil
-	}
-	return book.Uploads
-}
-
-func (b *GradeBook) asPastBook() *pastBook {
-	p := &pastBook{}
-	for _, g := range b.Students {
-		p.Students = append(p.Students, pastGrade{
-			ID: g.ID, Key: g.Key, Submission: g.Submission, Verdict: g.Verdict,
-			Submitted: g.Submitted, Points: g.Points, Max: g.Max, Final: g.Final, Steps: g.Steps,
-		})
-	}
-	return p
 }
 
 // gradesByID returns the grades by student ID, without the students who were Ungraded. p may be nil.

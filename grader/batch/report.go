@@ -74,6 +74,7 @@ func (f *folder) saveWithCourse(c *Course) error {
 // writeFiles writes all reports other than the upload files.
 func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats []export.Format) error {
 	v := b.folder.studentView(now)
+	b.stamps = s.readStamps(b.folder, v, formats)
 	b.listFile("grades.csv")
 	if err := safewrite.Write(filepath.Join(s.dir, "grades.csv"), b.csv()); err != nil {
 		return err
@@ -85,7 +86,6 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 		return err
 	}
 
-	b.stamps = s.readStamps(b.folder, v, formats)
 	compared, err := b.runStep(b.comparisonStep(lab), func(stepResult) (stepResult, error) {
 		err := s.detectCopies(b, b.folder.course, lab)
 		return stepResult{Notes: b.copyNotes}, err
@@ -128,12 +128,16 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 	// interrupted, the next command then still lists the changes.
 	_, err = b.runStep(b.bookStep(), func(stepResult) (stepResult, error) {
 		b.listFile("grades.json")
-		return stepResult{}, safewrite.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
+		if err := safewrite.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON); err != nil {
+			return stepResult{}, err
+		}
+		s.rememberBook(b)
+		return stepResult{}, nil
 	})
 	if err != nil {
 		return err
 	}
-	return s.writeStamps(b.stamps)
+	return cmp.Or(s.cache.books.save(), s.cache.files.save(), s.writeStamps(b.stamps))
 }
 
 // writeStudentFiles writes a student's feedback in all formats, and the page for the interview.

@@ -33,7 +33,7 @@ type workReader struct {
 }
 
 func newWorkReader(f *folder, lab *grader.Lab, given *similar.Given) *workReader {
-	settings := newHasher(f.store.dir)
+	settings := newHasher(f.store)
 	settings.addCodeSettings(f, lab)
 	r := &workReader{
 		folder: f, lab: lab, given: given, settings: settings.sum(),

@@ -18,6 +18,9 @@ func (s *Store) writeLists(b *GradeBook) error {
 	if err := s.writeOrRemove(b, "attempts.csv", "", true, b.writeAttempts); err != nil {
 		return err
 	}
+	if err := s.cache.worths.save(); err != nil {
+		return err
+	}
 	if err := s.writeOrRemove(b, "inputs.csv", "", true, b.writeInputs); err != nil {
 		return err
 	}
@@ -47,17 +50,11 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 			g = &Grade{Verdict: verdict.Ungraded}
 		}
 		for i, a := range s.Attempts {
-			attemptGrade := g
-			worth := string(verdict.Ungraded)
-			team := ""
+			worth := g.worth()
 			if len(s.Attempts) > 1 {
-				attemptGrade = b.score(s, a)
+				worth = b.worthOf(s, a)
 			}
-			if attemptGrade != nil && attemptGrade.Verdict == verdict.Graded {
-				worth = formatNumber(attemptGrade.Points)
-			} else if attemptGrade != nil {
-				worth = string(attemptGrade.Verdict)
-			}
+			team := ""
 			if len(a.Team) > 1 {
 				team = joinIDs(a.Team)
 			}
@@ -69,6 +66,26 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 
 	w.Flush()
 	return w.Error()
+}
+
+// worth returns the points of g's tests for attempts.csv, or else the verdict.
+func (g *Grade) worth() string {
+	if g.Verdict != verdict.Graded {
+		return string(g.Verdict)
+	}
+	return formatNumber(g.Points)
+}
+
+// worthOf returns the worth of a single attempt. Most attempts don't count, and are scored only for this list.
+func (b *GradeBook) worthOf(s *roster.Student, a *roster.Attempt) string {
+	_, r := b.folder.entry(s, a)
+	if r == nil {
+		return string(verdict.Ungraded)
+	}
+	worth, _ := remember(&b.folder.store.cache.worths, b.stamps.settings+r.fileHash, func() (string, error) {
+		return b.score(s, a).worth(), nil // never an error
+	})
+	return worth
 }
 
 // writeInputs writes inputs.csv, which has a row for each version of each input file.

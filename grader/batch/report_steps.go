@@ -41,7 +41,7 @@ func (b *GradeBook) comparisonStep(lab *grader.Lab) step {
 			}
 		}
 	}
-	return step{name: "comparison", inputs: inputs, outputs: []string{"similar.txt", "similar.json", "jplag"}}
+	return step{name: "comparison", inputs: inputs, outputs: []string{"similar.txt", "similar.json", "jplag/"}}
 }
 
 // addCodeSettings adds the inputs with which workReader reads any submission.
@@ -81,10 +81,10 @@ func (b *GradeBook) studentStep(g *Grade) step {
 	inputs := func(h *hasher) {
 		h.add(b.stamps.settings, b.options.heading)
 		h.addGrade(g)
-		h.addFiles("traces/" + g.Key + ".json")
+		h.addFile("traces/" + g.Key + ".json")
 	}
 	return step{name: g.stepName(), inputs: inputs,
-		outputs: []string{"students/" + g.ID, "gradescope/" + g.ID + ".json", "interviews/" + g.ID + ".html"}}
+		outputs: []string{"students/" + g.ID + "/", "gradescope/" + g.ID + ".json", "interviews/" + g.ID + ".html"}}
 }
 
 func (g *Grade) stepName() string { return "students/" + g.ID }
@@ -130,7 +130,7 @@ func (b *GradeBook) parcelInputs(p feedbackParcel) string {
 	h.add(p.to.Recipient, b.stampOf(p.firstReader))
 	if p.team != nil {
 		h.addGrade(p.team)
-		h.addFiles("traces/" + p.team.Key + ".json")
+		h.addFile("traces/" + p.team.Key + ".json")
 	}
 	return h.sum()
 }
@@ -161,7 +161,7 @@ func (b *GradeBook) bookStep() step {
 
 // readStamps returns the stamps of a results folder.
 func (s *Store) readStamps(f *folder, v view, formats []export.Format) *stamps {
-	all := &stamps{current: make(map[string]stamp), hasher: newHasher(s.dir)}
+	all := &stamps{current: make(map[string]stamp), hasher: newHasher(s)}
 	all.hasher.addSettings(f, v, formats)
 	all.settings = all.hasher.sum()
 

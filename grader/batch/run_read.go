@@ -57,7 +57,7 @@ func (b *batchRun) uploadKey(a *ledger.Attempt) (key string, ok bool) {
 	}
 	// The attempt is an archive, files inside an archive, or files in the folder of a download.
 	names := []string{a.Path}
-	if info, err := os.Stat(a.Path); err == nil && info.IsDir() && len(a.Files) > 0 {
+	if _, err := b.hashOfFile(a.Path); err != nil {
 		names = pathsOf(a)
 	}
 

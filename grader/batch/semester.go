@@ -21,6 +21,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/safewrite"
@@ -36,7 +37,7 @@ func RunSemester(
 	ctx context.Context, o Options, r *semester.Request, done func(lab string, book *GradeBook, s *Summary),
 ) (*semester.Outcome, error) {
 	o.Workers = cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0))
-	s := &semesterRun{o: o, request: r, canvasFiles: make(map[string]string)}
+	s := &semesterRun{o: o, request: r, canvasFiles: make(map[string]string), tests: make(map[string]*grader.Lab)}
 	unlockCourse, err := s.openCourse(ctx)
 	if err != nil {
 		return nil, err
@@ -114,6 +115,16 @@ type semesterRun struct {
 	goErr     error  // the reason why this machine has no usable Go, or nil
 
 	canvasFiles map[string]string // the first lab that has each file from Canvas, by the file's name
+
+	tests map[string]*grader.Lab // the results of openLab, by name
+}
+
+// openLab is like OpenLab. It reads the tests only once if several labs have parts of them.
+func (s *semesterRun) openLab(name string) (tests *grader.Lab, err error) {
+	if s.tests[name] == nil {
+		s.tests[name], err = OpenLab(name)
+	}
+	return s.tests[name], err
 }
 
 func (s *semesterRun) isPreview() bool { return s.o.Regrade == PreviewRegrade }

@@ -99,39 +99,40 @@ func (l *labRun) readGradings() error {
 func (l *labRun) restore(name string) error {
 	from, to := filepath.Join(l.path(semester.GradingsDir), name), filepath.Join(l.store.dir, name)
 	kind, key := path.Dir(name), keyInName(name)
+	checksum, err := l.store.cache.inspect("grading", []string{from, to}, func() (string, error) {
+		checksum, err := l.copyGrading(kind, from, to)
+		if err != nil || kind != "labs" {
+			return checksum, err
+		}
+		if _, err := l.store.Lab(key); err != nil { // an archive has no checksum, but its tests must have the hash
+			return "", l.errDamagedGrading(from, err)
+		}
+		return key, nil
+	})
+	if err == nil && kind == "records" && l.store.outlineOf(key, checksum) == nil {
+		return l.errDamagedGrading(from, i18n.Errorf("it is not the grading with this key", "它不是这个键对应的评分记录"))
+	}
+	return err
+}
+
+// copyGrading copies a file in the folder `kind` of the stored gradings. It checks and returns the file's checksum.
+func (l *labRun) copyGrading(kind, from, to string) (checksum string, err error) {
 	buffer := fileBuffers.Get().(*bytes.Buffer)
 	defer fileBuffers.Put(buffer)
 
-	var checksum string
 	data, err := readInto(buffer, from)
 	if err == nil && kind != "labs" {
 		data, checksum, err = withoutChecksum(data)
 	}
-	if err != nil {
-		return l.errDamagedGrading(from, err)
+	switch {
+	case err != nil:
+		return "", l.errDamagedGrading(from, err)
+	case kind != "traces":
+		return checksum, safewrite.Write(to, data)
+	case l.batch.o.Player:
+		return checksum, safewrite.WriteOnce(to, data) // an existing file also has the interview
 	}
-
-	switch kind {
-	case "records":
-		if err := safewrite.Write(to, data); err != nil {
-			return err
-		}
-		if l.store.outlineOf(key, data, checksum) == nil {
-			return l.errDamagedGrading(from, i18n.Errorf("it is not the grading with this key", "它不是这个键对应的评分记录"))
-		}
-	case "labs":
-		if err := safewrite.Write(to, data); err != nil {
-			return err
-		}
-		if _, err := l.store.Lab(key); err != nil {
-			return l.errDamagedGrading(from, err)
-		}
-	case "traces":
-		if l.batch.o.Player {
-			return safewrite.WriteOnce(to, data) // an existing file also has the interview
-		}
-	}
-	return nil
+	return checksum, nil
 }
 
 func (l *labRun) errDamagedGrading(name string, cause error) error {
@@ -262,6 +263,10 @@ const maxStoredTrace = 1 << 20
 // that is too large, or whose grading has no failing run.
 func (l *labRun) storedForm(name string) ([]byte, error) {
 	if path.Dir(name) == "traces" {
+		// A submission that passes has a large file too, for the interview. Don't parse all of these in every run.
+		if !l.store.outline(keyInName(name)).hasFailure() {
+			return nil, nil
+		}
 		t := l.store.readTrace(keyInName(name))
 		if t == nil || t.Trace == nil {
 			return nil, nil
@@ -310,7 +315,7 @@ func withoutChecksum(data []byte) (object []byte, checksum string, err error) {
 	return object, checksum, nil
 }
 
-// fileBuffers has the buffers for reading stored gradings. Each run reads all of them, which is 500 MB for 300 students.
+// fileBuffers has the buffers for reading stored gradings. A new clone reads all of them, which is 500 MB for 300 students.
 var fileBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 // readInto is like os.ReadFile, but reuses the memory of a buffer.

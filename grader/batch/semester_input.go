@@ -157,7 +157,14 @@ func (l *labRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
 // changed grades contain paths, and must be the same in every clone.
 func (l *labRun) withRelativePaths(in *ledger.Input) *ledger.Input {
 	out := &ledger.Input{Systems: in.Systems, Notes: in.Notes}
-	relative := l.semester.relative
+	known := make(map[string]string) // the attempts in a download have the same paths
+	relative := func(path string) string {
+		if !hasKey(known, path) {
+			known[path] = l.semester.relative(path)
+		}
+		return known[path]
+	}
+
 	for _, a := range in.Attempts {
 		a.Source, a.Path = relative(a.Source), relative(a.Path)
 		out.Attempts = append(out.Attempts, a)

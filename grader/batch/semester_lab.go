@@ -139,13 +139,11 @@ func (l *labRun) read(ctx context.Context) error {
 	if err := l.readInputs(ctx, inputs); err != nil {
 		return err
 	}
-	l.removal = l.semester.roster.removal(l.course.buildRoster(l.ledger(), nil))
-	b := l.batch
-	b.updated, err = l.store.derive(l.ledger(), l.course)
-	if err != nil {
+	if err := l.deriveClass(); err != nil {
 		return err
 	}
 
+	b := l.batch
 	if err := checkExports(b.updated.Books); err != nil {
 		return asInputError(err)
 	}
@@ -159,6 +157,31 @@ func (l *labRun) read(ctx context.Context) error {
 		return l.inputError(err)
 	}
 	return l.applyRequest()
+}
+
+// deriveClass sets l.removal, and l.batch.updated to the class without the removed people.
+func (l *labRun) deriveClass() (err error) {
+	b := l.batch
+	b.updated, err = l.store.derive(l.ledger(), l.course)
+	if err != nil {
+		return err
+	}
+	l.removal = l.semester.roster.removal(b.updated.Roster)
+	if l.removal.Removed != nil {
+		b.updated, err = l.store.derive(l.ledger(), l.course)
+	}
+	return err
+}
+
+// addResults updates l.batch.updated after l.keys has changed.
+func (l *labRun) addResults() (err error) {
+	b := l.batch
+	if b.updated.rosterUsesResults {
+		b.updated, err = l.store.derive(l.ledger(), l.course)
+		return err
+	}
+	clear(b.updated.hasCodeCache)
+	return b.updated.setLog(l.ledger())
 }
 
 // openResults opens the lab's tests and its results folder.
@@ -196,7 +219,7 @@ func (l *labRun) openResults() (err error) {
 // openTests opens the tests that the course file names. Only a first grading and a regrade need those, so other runs
 // fall back to the lab's stored tests.
 func (l *labRun) openTests(o *Options) (*grader.Lab, error) {
-	tests, err := OpenLab(l.course.Lab)
+	tests, err := l.semester.openLab(l.course.Lab)
 	if err == nil {
 		return tests, nil
 	}
@@ -395,15 +418,14 @@ func (l *labRun) useStoredTests() (err error) {
 // A result can change which attempts count. For example, a repacked copy inherits the time of an upload that couldn't be
 // graded. So the function starts with each student's last submission in each download, as separate commands would, and
 // adds more until no other submission can count.
-func (l *labRun) gradeSubmissions(ctx context.Context) (err error) {
+func (l *labRun) gradeSubmissions(ctx context.Context) error {
 	b := l.batch
 	l.keys = make(map[string]string)
 	for needed := l.lastSubmissions(); len(needed) > 0; {
 		if err := l.grade(ctx, needed); err != nil {
 			return err
 		}
-		b.updated, err = l.store.derive(l.ledger(), l.course)
-		if err != nil {
+		if err := l.addResults(); err != nil {
 			return err
 		}
 		needed = slices.DeleteFunc(b.neededGradings(), func(g *grading) bool {

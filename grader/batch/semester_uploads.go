@@ -62,7 +62,10 @@ func (l *labRun) describeUploads(b *GradeBook) {
 // lacks, as after "git revert". The LMS may have that grade, and no row would correct it.
 func (l *labRun) checkForgottenUploads(u *uploader) {
 	const noteID = "forgotten-upload"
-	lastUploads := l.store.readPastUploads()
+	var lastUploads []Upload
+	if last := l.store.readPastBook("grades.json"); last != nil {
+		lastUploads = last.uploads
+	}
 	for _, system := range uploadSystems {
 		written := make(map[string]lms.Change) // by student ID
 		for _, file := range lastUploads {

@@ -11,7 +11,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -54,7 +53,7 @@ func hasKey[V any](all map[string]V, key string) bool {
 }
 
 // isKey reports whether a string is a SHA-256 in hex, as all record keys and hashes are.
-var isKey = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
+func isKey(s string) bool { return len(s) == 64 && strings.Trim(s, "0123456789abcdef") == "" }
 
 // OpenStore creates or opens a results folder. It rejects an existing folder that is neither empty nor a results
 // folder.

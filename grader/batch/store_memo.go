@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/raftlab/raftlab/internal/safewrite"
 )
@@ -29,16 +30,22 @@ type cache struct {
 	labs    sync.Map // the results of Store.Lab, by hash
 	goFiles sync.Map // the results of Store.hasGoFile for the submissions that this command has read, by hash
 
+	started time.Time // when the command began to use the Store
+
+	books    memo // see Store.readPastBook
+	files    memo // see cache.inspect
 	outlines memo // see Store.outline
 	uploads  memo // see batchRun.readAttempt
 	programs memo // see workReader.read
 	sheets   memo // see GradeBook.classSheet
+	worths   memo // see GradeBook.worthOf
 }
 
 func newCache(resultsDir string) *cache {
-	c := new(cache)
+	c := &cache{started: time.Now()}
 	for name, m := range map[string]*memo{
-		"outlines": &c.outlines, "uploads": &c.uploads, "programs": &c.programs, "sheets": &c.sheets,
+		"books": &c.books, "files": &c.files, "outlines": &c.outlines, "uploads": &c.uploads,
+		"programs": &c.programs, "sheets": &c.sheets, "worths": &c.worths,
 	} {
 		m.file = filepath.Join(resultsDir, memoDir, name)
 	}

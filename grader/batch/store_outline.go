@@ -6,7 +6,9 @@ package batch
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -28,17 +30,28 @@ func (s *Store) outline(key string) *Record {
 	if !isKey(key) {
 		return nil
 	}
-	data, err := os.ReadFile(s.path("records", key, ".json"))
+	name := s.path("records", key, ".json")
+	hash, err := s.cache.inspect("record", []string{name}, func() (string, error) {
+		data, err := os.ReadFile(name)
+		return ledger.Hash(data), err
+	})
 	if err != nil {
 		return nil
 	}
-	return s.outlineOf(key, data, ledger.Hash(data))
+	return s.outlineOf(key, hash)
 }
 
-// outlineOf is like outline, for a caller that has already read the record's file and hashed it. It returns nil if the
-// record is damaged, or has another key.
-func (s *Store) outlineOf(key string, data []byte, hash string) *Record {
-	stored, err := remember(&s.cache.outlines, hash, func() (storedOutline, error) { return s.cache.splitOutline(data) })
+// outlineOf is like outline, for a caller that knows the hash of the record's file. It returns nil if the record is
+// damaged, or has another key.
+func (s *Store) outlineOf(key, hash string) *Record {
+	stored, err := remember(&s.cache.outlines, hash, func() (storedOutline, error) {
+		data, err := os.ReadFile(s.path("records", key, ".json"))
+		// Another process may have replaced the file, whose outline must not be stored under the old hash.
+		if err != nil || ledger.Hash(data) != hash {
+			return storedOutline{}, cmp.Or(err, fs.ErrNotExist)
+		}
+		return s.cache.splitOutline(data)
+	})
 	if err != nil {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -168,6 +169,13 @@ func testsInParts(res *grader.Result) (all []grader.TestResult) {
 		all = append(all, p.Tests...)
 	}
 	return all
+}
+
+// hasFailure reports whether a run of a test in the lab's parts has failed, even if that costs no points.
+func (r *Record) hasFailure() bool {
+	failed := func(t grader.TestResult) bool { return t.Failure != nil || t.Waived != nil }
+	hasFailed := func(p grader.PartResult) bool { return slices.ContainsFunc(p.Tests, failed) }
+	return r.Result != nil && slices.ContainsFunc(r.Result.Parts, hasFailed)
 }
 
 // maxRecord limits the size of a record, in bytes.

@@ -18,9 +18,9 @@ import (
 	"hash"
 	"hash/crc32"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/safewrite"
@@ -33,7 +33,7 @@ const stampsFile = "stamps.json"
 type step struct {
 	name    string
 	inputs  func(*hasher) // adds everything that the step reads, apart from the version of grade
-	outputs []string      // the files and folders that the step may write, relative to the results folder
+	outputs []string      // the files and folders that the step may write, in the form of hasher.addFiles
 }
 
 // A stepResult holds the values that a step stores in the GradeBook. They are saved with the stamp, so that they can be
@@ -69,14 +69,14 @@ func (s *Store) writeStamps(all *stamps) error {
 
 // A hasher hashes values, and the files of a results folder. The hashes stay the same if that folder moves.
 type hasher struct {
-	dir    string
+	store  *Store
 	state  hash.Hash
 	buffer []byte
 	err    error // the first error; the hashes are meaningless after it
 }
 
-func newHasher(dir string) *hasher {
-	return &hasher{dir: dir, state: sha256.New(), buffer: make([]byte, 64<<10)}
+func newHasher(s *Store) *hasher {
+	return &hasher{store: s, state: sha256.New(), buffer: make([]byte, 64<<10)}
 }
 
 // add adds values as JSON, which omits unexported fields.
@@ -84,29 +84,45 @@ func (h *hasher) add(values ...any) {
 	h.err = cmp.Or(h.err, json.NewEncoder(h.state).Encode(values))
 }
 
-// addFiles adds the names and contents of files, and of all files in folders. They needn't exist.
+// addFiles adds the names and contents of files, and of all files in the folders whose names end with a slash. The names
+// are relative to the results folder, and needn't exist.
 func (h *hasher) addFiles(names ...string) {
 	for _, name := range names {
-		filepath.WalkDir(filepath.Join(h.dir, filepath.FromSlash(name)), func(path string, e fs.DirEntry, err error) error {
-			contents := crc32.New(castagnoli)
-			var size int64
-			if err == nil && !e.IsDir() {
-				size, err = h.copyFile(contents, path)
+		if !strings.HasSuffix(name, "/") {
+			h.addFile(name)
+			continue
+		}
+
+		entries, _ := os.ReadDir(filepath.Join(h.store.dir, name)) // a missing folder has no files
+		for _, e := range entries {
+			if e.IsDir() {
+				h.addFiles(name + e.Name() + "/")
+			} else {
+				h.addFile(name + e.Name())
 			}
-			relative, _ := filepath.Rel(h.dir, path) // path is below h.dir
-			fmt.Fprintf(h.state, "%q %d %x %t\n", filepath.ToSlash(relative), size, contents.Sum32(), err == nil)
-			return nil
-		})
+		}
 	}
 }
 
-func (h *hasher) copyFile(to io.Writer, path string) (size int64, err error) {
+func (h *hasher) addFile(name string) {
+	path := filepath.Join(h.store.dir, name)
+	checksum, err := h.store.cache.inspect("checksum", []string{path}, func() (string, error) { return h.checksum(path) })
+	if err == nil {
+		fmt.Fprintf(h.state, "%s\x00%s\n", name, checksum)
+	}
+}
+
+// checksum returns the size and the CRC of a file.
+func (h *hasher) checksum(path string) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return 0, err
+		return "", err
 	}
 	defer f.Close()
-	return io.CopyBuffer(to, struct{ io.Reader }{f}, h.buffer) // File.WriteTo would allocate a buffer for each file
+
+	crc := crc32.New(castagnoli)
+	size, err := io.CopyBuffer(crc, struct{ io.Reader }{f}, h.buffer) // File.WriteTo would allocate a buffer for each file
+	return fmt.Sprintf("%d %x", size, crc.Sum32()), err
 }
 
 // The files that grade has written are checked with a CRC, which processors compute ten times as fast as SHA-256. It

@@ -278,7 +278,7 @@ func TestNewerResults(t *testing.T) {
 // such a ledger must still give its original grades. Erasing a student and withdrawing a file must work too.
 func TestFactsOfFormat1(t *testing.T) {
 	store, course, lab := openRelease(t, "47a1d1d5", "semester/results", "semester/grade.toml")
-	want := store.readPastBook("grades.json").gradesByID()
+	want := (&pastBook{Students: summarizeBook(filepath.Join(store.dir, "grades.json")).Students}).gradesByID()
 	run := func(withdraw ...string) *GradeBook {
 		t.Helper()
 		var err error

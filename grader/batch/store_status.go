@@ -1,0 +1,44 @@
+package batch
+
+// This file avoids reading a file again that hasn't changed. A course of 300 students has 1.5 GB of gradings and reports,
+// and each command must notice if one of them was edited.
+//
+// Like Git's index, a memo keeps the hash of each file under the file's status: its inode, its size, and the times of its
+// last change. The kernel sets one of these times, and no program can set it back. A file with another status, as in a
+// new clone, is simply read again. Only files that grade has written are treated in this way. The instructor's own
+// files are read by every command.
+
+import "time"
+
+// isSettled reports whether a file that last changed at the given time would get another time if it changed now. Clocks
+// of file systems tick at least every 10 ms, or else in whole seconds, and then at least every two.
+func (c *cache) isSettled(changed time.Time) bool {
+	tick := 10 * time.Millisecond
+	if changed.Nanosecond() == 0 {
+		tick = 2 * time.Second
+	}
+	return c.started.Sub(changed) > 2*tick
+}
+
+// inspect returns the result of `read`, such as a hash, which must depend only on the contents of the named files. It
+// calls that function only if the files may have changed since the last command. `kind` tells different functions apart.
+func (c *cache) inspect(kind string, names []string, read func() (string, error)) (string, error) {
+	// Take the status first. If a file changes while it is read, the result then has a key that never occurs again.
+	key := []byte(kind)
+	for _, name := range names {
+		status, changed, err := fileStatus(name)
+		if err != nil || !c.isSettled(changed) {
+			return read()
+		}
+		key = append(key, status...)
+	}
+
+	if known, ok := c.files.get(string(key)); ok {
+		return string(known), nil
+	}
+	result, err := read()
+	if err == nil {
+		c.files.put(string(key), []byte(result))
+	}
+	return result, err
+}
