@@ -167,12 +167,11 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 }
 
 // A busy loop costs no points. The lab's test election/heartbeats remarks on the loop in its report. The other tests
-// only record the loop's source line in RunResult.BusyLoops.
+// only record the loop's source line in RunResult.BusyLoops. They do so with every seed, because a loop that isn't
+// recognized isn't slowed down, and uses up the budget of a long run.
 func TestBusyLoopIsAdvice(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: writeCase(t, "looks-without-a-pause"), Match: narrowTo("election/heartbeats|agreement/basic")}
-	// A loop is recorded only after it spins for 100 ms. That doesn't happen in the first run of these two tests.
-	silent := []string{"persistence/unreliable_agree", "compaction/own_snapshots"}
+	o := setup{Dir: writeCase(t, "looks-without-a-pause"), Match: narrowTo("election/heartbeats|election/initial")}
 
 	for _, p := range grade(t, o).Parts {
 		for _, test := range p.Tests {
@@ -185,13 +184,11 @@ func TestBusyLoopIsAdvice(t *testing.T) {
 				}
 			case f != nil:
 				t.Errorf("%s: %v", test.Name, f.Message)
-			case slices.Contains(silent, p.Name+"/"+test.Name):
-				if loops := test.Runs[0].BusyLoops; len(loops) > 0 {
-					t.Errorf("%s/%s names the loop %q. Remove it from the silent tests", p.Name, test.Name, loops)
-				}
 			default:
-				if loops := test.Runs[0].BusyLoops; len(loops) != 1 || !strings.HasPrefix(loops[0], "src/raft1/raft.go:") {
-					t.Errorf("%s/%s: expected one busy loop, found %q", p.Name, test.Name, loops)
+				for _, run := range test.Runs {
+					if loops := run.BusyLoops; len(loops) != 1 || !strings.HasPrefix(loops[0], "src/raft1/raft.go:") {
+						t.Errorf("%s/%s, seed %d: expected one busy loop, found %q", p.Name, test.Name, run.Seed, loops)
+					}
 				}
 			}
 		}

@@ -6,10 +6,14 @@ import "time"
 // blocked, so a loop that polls a variable would spin forever, although it works on a real machine. grader/submission
 // inserts a call of Turn into each loop that may be endless, and Turn sleeps after a few thousand iterations.
 type Loop struct {
-	left int    // iterations until the next call of Loop.look
-	step uint64 // the server's step (its count of events) when Loop.look last returned
-	busy int    // grows with each forced sleep, and shrinks when the loop blocks by itself
-	told bool   // whether the hook Busy was already called for this loop
+	left int  // iterations until the next call of Loop.look
+	busy int  // grows with each forced sleep, and shrinks when the loop blocks by itself
+	woke bool // whether the last call of Loop.look has slept
+	told bool // whether the hook Busy was already called for this loop
+
+	// These are the values of the package's variables when Loop.look last returned.
+	step       uint64
+	now, slept int64
 }
 
 const (
@@ -25,6 +29,11 @@ const (
 	// longPause, because each wakeup costs the grader real time.
 	busyPauses = 100
 	longPause  = 4 * time.Millisecond
+
+	// If there is new work after a forced sleep, the first usefulTurns iterations find it. They are preempted like any
+	// other code, so that their concurrency bugs still show. The later ones aren't, because a sleep in Point would
+	// look as if the loop had blocked by itself.
+	usefulTurns = 2
 )
 
 // Busy is a hook for reporting a busy loop. It is called once for each such loop, on the loop's goroutine.
@@ -32,18 +41,39 @@ var Busy = func() {}
 
 // look is called when the loop has used up its iterations, and grants it more.
 func (l *Loop) look() {
-	if l.step != step { // the loop blocked by itself since the last call, so it needs no forced sleep
-		l.busy = max(0, l.busy-1)
-	} else if l.busy++; l.busy <= busyPauses {
-		time.Sleep(pause)
-	} else {
-		if !l.told {
-			l.told = true
-			Busy()
+	switch {
+	case l.woke:
+		quiet = true
+		l.woke, l.left = false, l.turns()-usefulTurns
+	case l.step == step:
+		l.sleep()
+		l.woke, l.left = true, usefulTurns-1 // the current iteration is the first
+	default:
+		// The loop has blocked, so it needs no forced sleep. But if the server has spent most of the time in the sleeps of
+		// Point, those may hide a busy loop. Without them, such a loop ends its next iterations within this step.
+		if l.step != 0 && slept-l.slept > (now-l.now)/2 {
+			quiet = true
 		}
-		time.Sleep(longPause)
+		l.busy = max(0, l.busy-1)
+		l.left = l.turns()
 	}
-	l.step, l.left = step, max(minTurns, freeTurns>>uint(max(0, l.busy-freePauses)))
+	l.step, l.now, l.slept = step, now, slept
+}
+
+// turns returns the number of iterations between two forced sleeps.
+func (l *Loop) turns() int { return max(minTurns, freeTurns>>uint(max(0, l.busy-freePauses))) }
+
+func (l *Loop) sleep() {
+	l.busy++
+	if l.busy <= busyPauses {
+		time.Sleep(pause)
+		return
+	}
+	if !l.told {
+		l.told = true
+		Busy()
+	}
+	time.Sleep(longPause)
 }
 
 func max(a, b int) int {
