@@ -414,12 +414,7 @@ func (r *review) checkTimes() {
 	r.noteStudents(i18n.New("Without a submission time, there is no late penalty", "没有提交时间，所以无法判断是否迟交"),
 		i18n.New("Add a table to the download, with the columns student and submitted. Or write a line such as submitted.ID = 2026-10-01T21:40:00Z under [students.NAME] in the course file, with the attempt's ID",
 			"请为下载的文件添加含有 student、submitted 两列的表格。也可以在课程文件的 [students.NAME] 下写一行，例如 submitted.ID = 2026-10-01T21:40:00Z，ID 是这次提交的编号"),
-		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {
-			// Canvas marks late files. With a single deadline, an unmarked file from Canvas is therefore on time, and
-			// needs no submission time.
-			mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
-			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
-		}))
+		countedAttemptsWhere(f.waitsForTime))
 
 	r.noteAssumption(strayTimeNote,
 		i18n.New("A table has a time that matches no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
@@ -456,6 +451,17 @@ func (r *review) checkTimes() {
 					c.latePolicy().Days(due, shifted) != c.latePolicy().Days(due, g.Submitted)
 			})
 		}))
+}
+
+// waitsForTime reports whether an attempt of g may be late, but has no submission time yet.
+func (f *folder) waitsForTime(g *Grade, a *roster.Attempt) bool {
+	c := f.course
+	if !c.hasDeadline() || !c.needsTimes() || f.setsPoints(g) {
+		return false
+	}
+	// Canvas marks late files. With a single deadline, an unmarked file from Canvas is therefore on time.
+	mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
+	return a.When().IsZero() && mayBeLate
 }
 
 // checkSeparateTimes lists the attempts for which the instructor passed the code in one command, and the submission

@@ -51,8 +51,12 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 		if g.Verdict == verdict.Ungraded {
 			continue
 		}
-		var drops []i18n.Text
-		r.states[g.ID], drops = r.states[g.ID].updateBest(g, len(c.deadlines) > 0)
+		best, drops := r.states[g.ID].updateBest(g, len(c.deadlines) > 0)
+		// Until its time is known, an attempt has no penalty, and no upload has its grade. The penalty is then no fall.
+		if countedAttemptsWhere(r.folder.waitsForTime)(g) != "" {
+			best = r.states[g.ID]
+		}
+		r.states[g.ID] = best
 		if drops != nil {
 			ids, students = append(ids, g.ID), append(students, g.student)
 			lowered = append(lowered, i18n.Sprintf(

@@ -392,6 +392,18 @@ func TestCourseListsANewTimeThatCostsOnlyFreeDays(t *testing.T) {
 	c.expectQuestion(c.grade(), "")
 }
 
+func TestCourseSeesNoFallWhenALateSubmissionGetsItsTime(t *testing.T) {
+	c := newTestCourse(t)
+	const times = "lab2/week1/times.csv"
+	c.edit(map[string]string{times: "student,submitted\nada,2026-11-01 10:00\n"})
+	c.expectQuestion(c.grade(), "Without a submission time, there is no late penalty: bob")
+
+	c.edit(map[string]string{times: ">>bob,2026-11-02 10:00\n"})
+	o := c.grade()
+	c.expectTable(o, "ada,100,100,200,2", "bob,100,90,190,0")
+	c.expectQuestion(o, "")
+}
+
 func TestCourseRemembersLoweredGrades(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()
