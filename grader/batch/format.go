@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/course/table"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -21,7 +22,7 @@ func safeCell(s string) string { return table.Safe(s) }
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
 
 // twoDecimals formats points for messages and feedback. grades.csv and grades.json keep four decimals.
-func twoDecimals(f float64) string { return formatNumber(math.Round(f*100) / 100) }
+func twoDecimals(f float64) string { return wording.Number(f) }
 
 var (
 	comma     = i18n.New(", ", "、")

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -57,7 +57,7 @@ func truncate(s string, n int) string {
 }
 
 // formatPoints formats points with at most two decimals.
-func formatPoints(f float64) string { return strconv.FormatFloat(math.Round(f*100)/100, 'f', -1, 64) }
+func formatPoints(f float64) string { return wording.Number(f) }
 
 // round rounds points to four decimals, which removes the floating-point errors of sums.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }

@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,6 +25,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/queue"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/grader/internal/export"
@@ -375,15 +375,13 @@ func (c *Commands) printExplanation(lines []i18n.Text) error {
 // maxListed is the maximum number of items in each list of the summary.
 const maxListed = 10
 
-func twoDecimals(points float64) string { return fmt.Sprint(math.Round(points*100) / 100) }
-
 // printGrades shows the grades of a small class, or the distribution of a large one.
 func (c *Commands) printGrades(book *batch.GradeBook) {
 	var all []string
 	var points []float64
 	for _, g := range book.Students {
 		if g.Verdict != verdict.Ungraded {
-			all = append(all, fmt.Sprint(displayName(book, g.ID), " ", twoDecimals(g.Final)))
+			all = append(all, fmt.Sprint(displayName(book, g.ID), " ", wording.Number(g.Final)))
 			points = append(points, g.Final)
 		}
 	}
@@ -397,7 +395,7 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 	slices.Sort(points)
 	if n > maxListed {
 		text = c.Tr("lowest %s, median %s, highest %s", "最低 %s，中位数 %s，最高 %s",
-			twoDecimals(points[0]), twoDecimals((points[(n-1)/2]+points[n/2])/2), twoDecimals(points[n-1]))
+			wording.Number(points[0]), wording.Number((points[(n-1)/2]+points[n/2])/2), wording.Number(points[n-1]))
 	}
 	c.Print("Grades out of %v: %s\n\n", "成绩（满分 %v）：%s\n\n", book.Students[0].Max, text)
 }
@@ -409,7 +407,7 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 		if none {
 			return c.Tr("no grade", "没有成绩")
 		}
-		return twoDecimals(x)
+		return wording.Number(x)
 	}
 
 	// Students who have left count too, because their grades are among the changes. A preview has an empty grade book.
