@@ -11,7 +11,7 @@ type Loop struct {
 	woke bool // whether the last call of Loop.look has slept
 	told bool // whether the hook Busy was already called for this loop
 
-	// These are the values of the package's variables when Loop.look last returned.
+	// These are copies of the package's variables step, now and slept, from when Loop.look last returned.
 	step       uint64
 	now, slept int64
 }
@@ -43,7 +43,7 @@ var Busy = func() {}
 func (l *Loop) look() {
 	switch {
 	case l.woke:
-		quiet = true
+		spinning = true
 		l.woke, l.left = false, l.turns()-usefulTurns
 	case l.step == step:
 		l.sleep()
@@ -52,7 +52,7 @@ func (l *Loop) look() {
 		// The loop has blocked, so it needs no forced sleep. But if the server has spent most of the time in the sleeps of
 		// Point, those may hide a busy loop. Without them, such a loop ends its next iterations within this step.
 		if l.step != 0 && slept-l.slept > (now-l.now)/2 {
-			quiet = true
+			spinning = true
 		}
 		l.busy = max(0, l.busy-1)
 		l.left = l.turns()
@@ -64,6 +64,7 @@ func (l *Loop) look() {
 func (l *Loop) turns() int { return max(minTurns, freeTurns>>uint(max(0, l.busy-freePauses))) }
 
 func (l *Loop) sleep() {
+	spinning = false // the goroutines that the loop has woken run now, and must be preempted as usual
 	l.busy++
 	if l.busy <= busyPauses {
 		time.Sleep(pause)
