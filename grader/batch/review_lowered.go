@@ -29,18 +29,22 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 		rescored[g.ID] = was != nil && c.ReplaceGrades && was.isRescoredAs(g, len(c.deadlines) > 0)
 	}
 
+	earlierBest := make(map[string]reviewState)
 	for _, s := range r.folder.Students {
-		switch state, ok := r.storedStates[s.ID]; {
+		state, isStored := r.storedStates[s.ID]
+		if !isStored && before[s.ID] != nil {
+			state.Final = before[s.ID].Final // without a highest grade, compare with the previous grade book
+		}
+		earlierBest[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}
+
+		switch {
 		case r.confirms(s.ID) && (shown[s.ID] || r.options.confirmScope == ""):
 			// Forget the stored best grade, so that the new grade replaces it even if it is lower.
-		case rescored[s.ID] && state.Final == before[s.ID].Final:
+		case rescored[s.ID] && r.storedStates[s.ID].Final == before[s.ID].Final:
 			// The instructor has changed the tests' points, and asks in the same command to replace the grades. An
 			// earlier fall that is still unconfirmed doesn't lead here.
-		case ok:
-			r.states[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}
-		case before[s.ID] != nil:
-			// No highest grade is stored, so compare with the previous grade book.
-			r.states[s.ID] = reviewState{Final: before[s.ID].Final}
+		case isStored || before[s.ID] != nil:
+			r.states[s.ID] = earlierBest[s.ID]
 		}
 	}
 
@@ -52,9 +56,10 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 			continue
 		}
 		best, drops := r.states[g.ID].updateBest(g, len(c.deadlines) > 0)
-		// Until its time is known, an attempt has no penalty, and no upload has its grade. The penalty is then no fall.
+		// An attempt without a time has no penalty yet, and the uploads wait for it. Its grade must not become the best one,
+		// or adding the time would look like a fall.
 		if countedAttemptsWhere(r.folder.waitsForTime)(g) != "" {
-			best = r.states[g.ID]
+			best = best.atMost(earlierBest[g.ID])
 		}
 		r.states[g.ID] = best
 		if drops != nil {
@@ -125,6 +130,17 @@ func (state reviewState) updateBest(g *Grade, byPart bool) (next reviewState, dr
 		next.Parts[part.name] = now
 	}
 	return next, drops
+}
+
+// atMost returns the best grades, but none that is higher than in `limit`.
+func (state reviewState) atMost(limit reviewState) reviewState {
+	state.Final = min(state.Final, limit.Final)
+	for name, part := range state.Parts {
+		if part.Final > limit.Parts[name].Final {
+			state.Parts[name] = limit.Parts[name]
+		}
+	}
+	return state
 }
 
 // A recordedGrade has the parts of a Grade that are needed to explain a later change.

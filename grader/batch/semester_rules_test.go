@@ -404,6 +404,20 @@ func TestCourseSeesNoFallWhenALateSubmissionGetsItsTime(t *testing.T) {
 	c.expectQuestion(o, "")
 }
 
+// The first grade may have been uploaded, and a confirmation of it says nothing about the penalty.
+func TestCourseRemembersAGradeWhileItsTimeIsMissing(t *testing.T) {
+	c := newTestCourse(t)
+	const times = "lab2/week1/times.csv"
+	c.edit(map[string]string{times: "student,submitted\nada,2026-11-01 10:00\nbob,2026-11-01 10:00\n"})
+	c.grade()
+	c.edit(map[string]string{times: "DELETE"})
+	c.grade()
+	c.grade(confirmAll)
+
+	c.edit(map[string]string{times: "student,submitted\nada,2026-11-01 10:00\nbob,2026-11-02 10:00\n"})
+	c.expectQuestion(c.grade(), "lab2: Grades that have fallen: bob (100 → 90)")
+}
+
 func TestCourseRemembersLoweredGrades(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()
