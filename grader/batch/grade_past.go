@@ -68,12 +68,14 @@ func (s *Store) readPastBook(name string) *pastBook {
 	return &pastBook{b.Students, b.Notes, b.Uploads, b.Waiting}
 }
 
-// rememberBook saves the next command from parsing grades.json, to which b was just written.
+// rememberBook saves the next command from parsing grades.json, to which b was just written. It forgets the earlier books,
+// which may have a student who was erased since.
 func (s *Store) rememberBook(b *GradeBook) {
 	summary := bookSummary{Students: b.asPastBook().Students, Notes: b.Notes, Waiting: &b.Waiting}
 	for _, u := range b.Uploads {
 		summary.Uploads = append(summary.Uploads, *u)
 	}
+	s.cache.books.markUnused()
 	s.cache.books.put(s.bookKey("grades.json"), compactJSON(summary))
 }
 

@@ -99,6 +99,8 @@ func (l *labRun) readGradings() error {
 func (l *labRun) restore(name string) error {
 	from, to := filepath.Join(l.path(semester.GradingsDir), name), filepath.Join(l.store.dir, name)
 	kind, key := path.Dir(name), keyInName(name)
+
+	// If neither file has changed since the last check, the copy is still right.
 	checksum, err := l.store.cache.inspect("grading", []string{from, to}, func() (string, error) {
 		checksum, err := l.copyGrading(kind, from, to)
 		if err != nil || kind != "labs" {

@@ -181,7 +181,7 @@ func TestCourseRepeatsALostGradingInsteadOfTrustingItsResults(t *testing.T) {
 	}
 	c.edit(map[string]string{file: "DELETE", file + "~": "an editor's backup"})
 
-	c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
+	c.expectTable(c.gradeIntoOldResults(), "ada,100,100,200,2", "bob,100,90,190,0")
 	if diff := cmp.Diff(want, c.read(c.dir, file)); diff != "" {
 		t.Errorf("the stored grading (-want +got):\n%s", diff)
 	}
@@ -296,7 +296,7 @@ func TestCourseErasesItsCopiesInTheResults(t *testing.T) {
 
 	// Bob's code is also in the results of a lab that has got another name since.
 	c.rename("lab2", "final")
-	c.grade(gradeNothing)
+	c.gradeIntoOldResults(gradeNothing)
 	hashesOf := func(student string) (all []string) {
 		for _, lab := range []string{"lab1", "final"} {
 			files, err := intake.ReadSubmission(filepath.Join(c.dir, lab, "week1", student))
@@ -326,7 +326,7 @@ func TestCourseErasesItsCopiesInTheResults(t *testing.T) {
 		}
 	}
 	c.expectError("no queue", erase(&InputError{i18n.Verbatim("no queue")}))
-	c.expectTable(c.grade(gradeNothing, erase(nil)), "ada,100,100,200,2")
+	c.expectTable(c.gradeIntoOldResults(gradeNothing, erase(nil)), "ada,100,100,200,2")
 	if d := cmp.Diff(bobs, inQueue); d != "" {
 		t.Errorf("the submissions to erase from the queue (-want +got):\n%s", d)
 	}

@@ -2,8 +2,8 @@ package batch
 
 // This file remembers the results of slow functions from one command to the next, such as the outline of a record.
 //
-// A memo's key is a hash of all inputs of the function, so an entry can't be out of date, and never has to be
-// invalidated. A memo that is missing, damaged or from another version of grade only costs time.
+// A memo's key changes with every input of the function, as a hash does. So an entry can't be out of date, and never
+// has to be invalidated. A memo that is missing, damaged or from another version of grade only costs time.
 
 import (
 	"bytes"
@@ -108,6 +108,13 @@ func (m *memo) put(key string, value []byte) {
 	m.isDirty = m.isDirty || !hasKey(m.entries, key)
 	m.entries[key] = value
 	m.used[key] = true
+}
+
+// markUnused makes save drop all entries, unless they are used again.
+func (m *memo) markUnused() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	clear(m.used)
 }
 
 // load reads the file, unless that has happened already.

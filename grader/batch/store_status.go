@@ -21,7 +21,8 @@ func (c *cache) isSettled(changed time.Time) bool {
 }
 
 // inspect returns the result of `read`, such as a hash, which must depend only on the contents of the named files. It
-// calls that function only if the files may have changed since the last command. `kind` tells different functions apart.
+// skips that function, and so any side effect, if all the files exist and haven't changed since the last command called
+// it. `kind` tells different functions apart.
 func (c *cache) inspect(kind string, names []string, read func() (string, error)) (string, error) {
 	// Take the status first. If a file changes while it is read, the result then has a key that never occurs again.
 	key := []byte(kind)

@@ -72,21 +72,38 @@ func TestInspectReadsOnlyFilesThatMayHaveChanged(t *testing.T) {
 	}
 }
 
+// waitUntilSettled returns once a new command would trust the status of a file.
+func waitUntilSettled(t *testing.T, name string) {
+	t.Helper()
+	_, changed, err := fileStatus(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for !newCache("").isSettled(changed) {
+		time.Sleep(time.Millisecond)
+	}
+}
+
 func TestCourseNoticesAForgeryThatKeepsTheTime(t *testing.T) {
 	c := newTestCourse(t)
-	for range 3 { // the later runs remember the files of the first one
-		c.grade()
+	c.grade()
+	file := c.storedGradings("lab1", "records")[0]
+	stored, copied := filepath.Join(c.dir, file), filepath.Join(c.out, "lab1", "records", filepath.Base(file))
+	forge := func(name string) {
+		waitUntilSettled(t, stored)
+		waitUntilSettled(t, copied)
+		c.gradeIntoOldResults() // remembers both files
+		forgeInPlace(t, name, `"points":25`, `"points":24`)
+		waitUntilSettled(t, name)
 	}
 
-	file := c.storedGradings("lab1", "records")[0]
-	copied := filepath.Join(c.out, "lab1", "records", filepath.Base(file))
-	want := c.read(filepath.Dir(copied), filepath.Base(copied))
-	forgeInPlace(t, copied, `"points":25`, `"points":24`)
-	c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
-	if got := c.read(filepath.Dir(copied), filepath.Base(copied)); got != want {
+	want := c.read(copied)
+	forge(copied)
+	c.expectTable(c.gradeIntoOldResults(), "ada,100,100,200,2", "bob,100,90,190,0")
+	if got := c.read(copied); got != want {
 		t.Errorf("the copy in the results is\n%s\nexpected it to be restored to\n%s", got, want)
 	}
 
-	forgeInPlace(t, filepath.Join(c.dir, file), `"points":25`, `"points":24`)
+	forge(stored)
 	c.expectError(file + " is damaged or was edited")
 }
