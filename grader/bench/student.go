@@ -43,7 +43,7 @@ func studentInputs() []input {
 		failingInput("short failure", "vote-not-saved", "persistence/two_candidates"),
 		failingInput("long failure", "back-up-by-one", "partition/figure8_unreliable"),
 		{name: "busy loop", create: plantBug("applier-spins"), commands: []command{
-			{"the whole lab, after an edit", editRaft, ".", 1},
+			{"one part, after an edit", editRaft, "election", 0},
 		}},
 	}
 }
