@@ -82,7 +82,8 @@ type folder struct {
 	spec         *Spec               // the current tests and settings; nil before the first batch
 	recordKeys   map[string][]string // by submission hash: the keys of its stored results, the preferred one first
 	hasCodeCache map[string]bool     // by submission hash
-	// rosterUsesResults is set if new results can change the attempts in the Roster, as they do for a repacked copy.
+	// rosterUsesResults is set if building the Roster consulted a grading result, so that new results require a rebuild.
+	// For example, a zip inherits the submission time of a rar file only if the rar file couldn't be graded.
 	rosterUsesResults bool
 
 	exceptions   map[*roster.Student]*StudentRules // from the course file, without removed students

@@ -68,8 +68,8 @@ func (s *Store) readPastBook(name string) *pastBook {
 	return &pastBook{b.Students, b.Notes, b.Uploads, b.Waiting}
 }
 
-// rememberBook saves the next command from parsing grades.json, to which b was just written. It forgets the earlier books,
-// which may have a student who was erased since.
+// rememberBook caches the summary of b, which was just written to grades.json, so that the next command needn't parse
+// that file. It drops the earlier summaries, because they may name a student who has since been erased.
 func (s *Store) rememberBook(b *GradeBook) {
 	summary := bookSummary{Students: b.asPastBook().Students, Notes: b.Notes, Waiting: &b.Waiting}
 	for _, u := range b.Uploads {

@@ -162,7 +162,7 @@ func areDownloads(args []string) bool {
 		return archive.ByName(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain
 	})
 	if len(archives) == 1 {
-		return true // addArchive checks how it looks
+		return true // addArchive itself checks whether the archive holds a class
 	}
 
 	return !slices.ContainsFunc(archives, func(name string) bool {

@@ -68,7 +68,7 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 	return w.Error()
 }
 
-// worth returns the points of g's tests for attempts.csv, or else the verdict.
+// worth returns g's cell in the column "points" of attempts.csv: the test points, or the verdict if no tests ran.
 func (g *Grade) worth() string {
 	if g.Verdict != verdict.Graded {
 		return string(g.Verdict)

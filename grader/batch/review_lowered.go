@@ -132,7 +132,7 @@ func (state reviewState) updateBest(g *Grade, byPart bool) (next reviewState, dr
 	return next, drops
 }
 
-// atMost returns the best grades, but none that is higher than in `limit`.
+// atMost caps the best total and the best points of each part at their values in `limit`. It modifies state.Parts.
 func (state reviewState) atMost(limit reviewState) reviewState {
 	state.Final = min(state.Final, limit.Final)
 	for name, part := range state.Parts {

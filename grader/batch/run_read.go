@@ -58,7 +58,7 @@ func (b *batchRun) uploadKey(a *ledger.Attempt) (key string, ok bool) {
 	// The attempt is an archive, files inside an archive, or files in the folder of a download.
 	names := []string{a.Path}
 	if _, err := b.hashOfFile(a.Path); err != nil {
-		names = pathsOf(a) // a.Path may be a folder; if it isn't, these files have no hashes either
+		names = pathsOf(a) // a.Path may be a download's folder, so hash the attempt's files in it
 	}
 
 	inputs := []any{filepath.Base(a.Path), a.Files}

@@ -119,7 +119,7 @@ type semesterRun struct {
 	tests map[string]*grader.Lab // the results of openLab, by name
 }
 
-// openLab is like OpenLab. It reads the tests only once if several labs have parts of them.
+// openLab is like OpenLab. It caches the result, because several labs of a course may use the same tests.
 func (s *semesterRun) openLab(name string) (tests *grader.Lab, err error) {
 	if s.tests[name] == nil {
 		s.tests[name], err = OpenLab(name)

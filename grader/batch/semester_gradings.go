@@ -100,7 +100,7 @@ func (l *labRun) restore(name string) error {
 	from, to := filepath.Join(l.path(semester.GradingsDir), name), filepath.Join(l.store.dir, name)
 	kind, key := path.Dir(name), keyInName(name)
 
-	// If neither file has changed since the last check, the copy is still right.
+	// Skip the checksum and the copying if neither the stored file nor its copy has changed since the last run.
 	checksum, err := l.store.cache.inspect("grading", []string{from, to}, func() (string, error) {
 		checksum, err := l.copyGrading(kind, from, to)
 		if err != nil || kind != "labs" {
@@ -265,7 +265,7 @@ const maxStoredTrace = 1 << 20
 // that is too large, or whose grading has no failing run.
 func (l *labRun) storedForm(name string) ([]byte, error) {
 	if path.Dir(name) == "traces" {
-		// A submission that passes has a large file too, for the interview. Don't parse all of these in every run.
+		// The trace file of a passing submission has only the interview, which isn't stored. It is large, so don't parse it.
 		if !l.store.outline(keyInName(name)).hasFailure() {
 			return nil, nil
 		}

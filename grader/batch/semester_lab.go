@@ -159,7 +159,8 @@ func (l *labRun) read(ctx context.Context) error {
 	return l.applyRequest()
 }
 
-// deriveClass sets l.removal, and l.batch.updated to the class without the removed people.
+// deriveClass builds l.batch.updated from the lab's inputs. It removes the people who aren't enrolled in the course, and
+// records them in l.removal.
 func (l *labRun) deriveClass() (err error) {
 	b := l.batch
 	b.updated, err = l.store.derive(l.ledger(), l.course)

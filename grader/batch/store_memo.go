@@ -2,8 +2,8 @@ package batch
 
 // This file remembers the results of slow functions from one command to the next, such as the outline of a record.
 //
-// A memo's key changes with every input of the function, as a hash does. So an entry can't be out of date, and never
-// has to be invalidated. A memo that is missing, damaged or from another version of grade only costs time.
+// A memo's key changes whenever an input of the function does, so entries never have to be invalidated. If a memo's
+// file is missing, damaged or from another version of grade, the values are computed again.
 
 import (
 	"bytes"
@@ -110,7 +110,7 @@ func (m *memo) put(key string, value []byte) {
 	m.used[key] = true
 }
 
-// markUnused makes save drop all entries, unless they are used again.
+// markUnused marks all entries as unused. The next save keeps only the entries that are read or written after this call.
 func (m *memo) markUnused() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -171,7 +171,7 @@ func testsInParts(res *grader.Result) (all []grader.TestResult) {
 	return all
 }
 
-// hasFailure reports whether a run of a test in the lab's parts has failed, even if that costs no points.
+// hasFailure reports whether any test has a failing run, including a waived failure. It ignores Result.Further.
 func (r *Record) hasFailure() bool {
 	failed := func(t grader.TestResult) bool { return t.Failure != nil || t.Waived != nil }
 	hasFailed := func(p grader.PartResult) bool { return slices.ContainsFunc(p.Tests, failed) }

@@ -10,8 +10,8 @@ package batch
 
 import "time"
 
-// isSettled reports whether a file that last changed at the given time would get another time if it changed now. Clocks
-// of file systems tick at least every 10 ms, or else in whole seconds, and then at least every two.
+// isSettled reports whether a file's last change is old enough that another edit would get a different timestamp. File
+// systems have a resolution of 10 ms or better, or of up to 2 s if their timestamps are whole seconds.
 func (c *cache) isSettled(changed time.Time) bool {
 	tick := 10 * time.Millisecond
 	if changed.Nanosecond() == 0 {
@@ -24,7 +24,8 @@ func (c *cache) isSettled(changed time.Time) bool {
 // skips that function, and so any side effect, if all the files exist and haven't changed since the last command called
 // it. `kind` tells different functions apart.
 func (c *cache) inspect(kind string, names []string, read func() (string, error)) (string, error) {
-	// Take the status first. If a file changes while it is read, the result then has a key that never occurs again.
+	// Take the status before reading. If a file changes in between, the result is stored under the old status, which no
+	// later command looks up.
 	key := []byte(kind)
 	for _, name := range names {
 		status, changed, err := fileStatus(name)

@@ -49,8 +49,8 @@ func (l *Loop) look() {
 		l.sleep()
 		l.woke, l.left = true, usefulTurns-1 // the current iteration is the first
 	default:
-		// The loop has blocked, so it needs no forced sleep. But if the server has spent most of the time in the sleeps of
-		// Point, those may hide a busy loop. Without them, such a loop ends its next iterations within this step.
+		// The loop has blocked, but perhaps only because Point put it to sleep. If Point's sleeps took most of the time,
+		// disable Point for this step. A busy loop then never blocks, and the next call of look forces it to sleep.
 		if l.step != 0 && slept-l.slept > (now-l.now)/2 {
 			spinning = true
 		}

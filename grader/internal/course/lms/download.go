@@ -75,7 +75,7 @@ type Download struct {
 	byAttempt map[attemptID]*Submission // the results of findOrAdd
 }
 
-// An attemptID tells which files of a download belong to the same submission.
+// An attemptID identifies one attempt of one student. Files with the same attemptID form one Submission.
 type attemptID struct {
 	system              System
 	id, number, attempt string
