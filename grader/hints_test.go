@@ -4,11 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/labs"
 )
 
-// The lab "lock" extends "kv", which extends "raft". Each lab inherits the hints that it doesn't override. Every text
-// must exist in English and Chinese, and every property, such as Election Safety, must have three hints.
+// The lab "lock" extends "kv", which extends "raft". Each lab inherits the hints that it doesn't override.
 func TestHintsOfLabsOnTopOfRaft(t *testing.T) {
 	read := func(name string) hintTable {
 		lab, err := OpenLab(name)
@@ -39,22 +39,42 @@ func TestHintsOfLabsOnTopOfRaft(t *testing.T) {
 			t.Errorf("%s: expected the labs %s and %s to differ, both say %q", x.property, a, b, meaning(a))
 		}
 	}
+}
 
-	for lab, hints := range all {
-		for name, h := range hints {
-			texts := append([]i18n.Text{h.Title, h.Meaning}, h.Hints...)
-			ofTest := strings.Contains(name, "/")
-			if ofTest {
-				texts = h.Hints
+// Every property has two or three hints in some built-in lab, and every text exists in English and Chinese.
+func TestEveryPropertyHasHints(t *testing.T) {
+	// The reference Raft and the playground are no student's code, and only they can violate these properties.
+	hasHints := map[check.Property]bool{check.LogMatching: true, check.LeaderAppendOnly: true, check.FreshReads: true}
+
+	for _, name := range labs.Names {
+		files, _ := labs.Named(name)
+		hints := make(hintTable)
+		if err := hints.add(files); err != nil {
+			t.Fatal(err)
+		}
+		for key, h := range hints {
+			texts := h.Hints
+			if ofTest := strings.Contains(key, "/"); !ofTest {
+				hasHints[check.Property(key)] = true
+				texts = append(texts, h.Meaning)
+				if len(h.Hints) < 2 || len(h.Hints) > 3 {
+					t.Errorf("%s, %s: expected two or three steps of hints, found %d", name, key, len(h.Hints))
+				}
+				if name == "raft" && !strings.HasPrefix(h.Section, "§") {
+					t.Errorf("%s, %s: expected a section of the paper, such as §5.2, found %q", name, key, h.Section)
+				}
 			}
 			for _, text := range texts {
 				if text.En == "" || text.Zh == "" {
-					t.Errorf("%s, %s: expected each text in English and Chinese, found %v", lab, name, text)
+					t.Errorf("%s, %s: expected each text in English and Chinese, found %v", name, key, text)
 				}
 			}
-			if (len(h.Hints) < 2 || len(h.Hints) > 3) && !ofTest {
-				t.Errorf("%s, %s: expected two or three steps of hints, found %d", lab, name, len(h.Hints))
-			}
+		}
+	}
+
+	for _, d := range check.Definitions {
+		if !hasHints[d.Property] {
+			t.Errorf("%s has no hints: add them to labs/raft/hints.json, or to the hints.json of its service", d.Property)
 		}
 	}
 }

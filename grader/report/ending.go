@@ -21,7 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/ranking"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -171,7 +171,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 	if r.isDetailed(res) {
 		// Repeating a test that ran alone adds nothing, except that grade race shows the stacks. An interrupted grading has
 		// no Command, and only seems to have one test.
-		isRepeat := hasOneTest(res) && r.opts.Ending.Command != "" && f.Property != propertyname.RaceFreedom
+		isRepeat := hasOneTest(res) && r.opts.Ending.Command != "" && f.Property != check.RaceFreedom
 		if next := r.debugCommand(t); next != "" || isRepeat {
 			c.label, c.command = r.localize(nextLabel), next
 		}

@@ -3,7 +3,7 @@ package advice
 import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -15,7 +15,7 @@ func Enforce(lab *grader.Lab, t *grader.TestResult) *grader.TestResult {
 	}
 
 	f := failed.Failure
-	if f.Property == propertyname.RaceFreedom {
+	if f.Property == check.RaceFreedom {
 		f.Explanation = grader.Explanation{Hints: []i18n.Text{t.Races[0].Advice}}
 		return failed
 	}

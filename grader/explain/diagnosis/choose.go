@@ -200,41 +200,41 @@ func (r *replay) choose(symptom Symptom) (f *finding, sure bool) {
 }
 
 // topicsOf returns the categories of mistakes that can explain the violation of a property, in order of preference.
-// hasLeader is true if the run ends with a leader.
+// They follow from the subject in the property's row. hasLeader is true if the run ends with a leader.
 //
 // Causes come before their consequences. A forbidden step can make correct code apply a wrong entry or get stuck, and
 // without a leader nothing is replicated. A message on applyCh that is out of order is the exception: no mistake in an
 // election or in replication explains it, so the code that sends it comes first.
 func topicsOf(broken check.Property, hasLeader bool) []topic {
 	const forbidden = terms | votes | logs | snapshots
-	switch broken {
-	case check.TermMonotonicity, check.DurableTerm:
+	switch check.SubjectOf(broken) {
+	case check.AboutTerms:
 		return []topic{terms}
-	case check.ElectionSafety:
+	case check.AboutVotes:
 		return []topic{terms | votes}
-	case check.StateMachineSafety, check.LeaderCompleteness, check.ApplyIntegrity:
+	case check.AboutAppliedCommands, check.AboutLostEntries:
 		return []topic{forbidden, applying}
-	case check.StartContract:
+	case check.AboutStartResults:
 		return []topic{forbidden, starting, applying}
-	case check.CommitWithoutMajority:
+	case check.AboutEarlyCommits:
 		return []topic{forbidden, committing}
-	case check.ApplyOrder, check.SnapshotIntegrity:
+	case check.AboutApplyChannel:
 		return []topic{snapshots, applying, forbidden}
-	case check.LeaderElected:
+	case check.AboutMissingLeader:
 		// Only a wrong term keeps a cluster from electing anybody. Other forbidden steps make it elect too many.
 		return []topic{terms, leaderless, unstable, forbidden, stuck}
-	case check.LeaderStability:
+	case check.AboutLeaderChanges:
 		return []topic{terms | votes, unstable}
-	case check.Agreement, check.Recovery:
+	case check.AboutReplication:
 		if !hasLeader {
 			return []topic{terms, leaderless, forbidden, unstable, stuck}
 		}
 		// There is a leader, so elections explain the least. Replication that never advances explains more than slow
 		// replication, which may still miss the deadline.
 		return []topic{forbidden, stuck, wasteful, unstable, leaderless}
-	case check.RPCBudget, check.ByteBudget, check.Work:
+	case check.AboutCost:
 		return []topic{logs | snapshots, stuck, wasteful}
-	case check.StartReturns:
+	case check.AboutSlowStart:
 		return []topic{blocked}
 	}
 	return nil

@@ -14,7 +14,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/check"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -156,7 +155,7 @@ func property(f *grader.Failure) i18n.Text {
 		return i18n.Text{}
 	}
 
-	name := propertyname.Of(f.Property)
+	name := check.PropertyName(f.Property)
 	if wording.CitesPaper(f) {
 		name = name.Add(i18n.Sprintf(", %s of the Raft paper", "，见 Raft 论文 %s", f.Section))
 	}

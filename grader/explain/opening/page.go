@@ -4,7 +4,6 @@ package opening
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -64,9 +63,6 @@ func ForPage(f *grader.Failure) *Failure {
 	return page
 }
 
-// resultProperties lists the properties that the result of a key/value operation can violate.
-var resultProperties = []check.Property{check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead}
-
 func labels(f *grader.Failure) []Label {
 	// Missing code is missing on every server.
 	if f.Unfinished {
@@ -83,7 +79,7 @@ func labels(f *grader.Failure) []Label {
 		if o := f.History[LastOperation(f)]; o.Return >= 0 {
 			list = append(list, answerLabel(f, o))
 		}
-	case f.JudgedOperation != 0 && slices.Contains(resultProperties, check.Property(f.Property)):
+	case f.JudgedOperation != 0 && check.SubjectOf(check.Property(f.Property)) == check.AboutResults:
 		text := i18n.New("gave the rejected result", "给出了被拒绝的结果")
 		list = append(list, Label{Time: f.Time, Node: -1, Operation: f.JudgedOperation, Lines: []i18n.Text{text}})
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/advice"
 	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -68,7 +68,7 @@ func Problems(res *grader.Result) []Problem {
 
 	// A course file can make data races fail a test.
 	racesCount := slices.ContainsFunc(FailingTests(res), func(t *grader.TestResult) bool {
-		return t.Failure.Property == propertyname.RaceFreedom
+		return t.Failure.Property == check.RaceFreedom
 	})
 	for _, race := range res.Races() {
 		p := RaceProblem(race)

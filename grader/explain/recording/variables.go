@@ -303,11 +303,13 @@ func markRelevant(rows []grader.StateRow, f *grader.Failure) {
 
 // relevantWords returns substrings of the variable names that matter for a failure, the most important first.
 func relevantWords(f *grader.Failure) []string {
-	switch check.Property(f.Property) {
-	case check.ElectionSafety, check.LeaderElected, check.LeaderStability, check.DurableTerm, check.TermMonotonicity:
-		return []string{"vote", "term", "role", "state", "leader", "status", "elect", "answer", "heard", "time", "log"}
-	case check.NoDeadlock:
+	broken := check.Property(f.Property)
+	if broken == check.NoDeadlock {
 		return []string{"mu", "lock", "chan", "ch"}
+	}
+	switch check.SubjectOf(broken) {
+	case check.AboutTerms, check.AboutVotes, check.AboutMissingLeader, check.AboutLeaderChanges:
+		return []string{"vote", "term", "role", "state", "leader", "status", "elect", "answer", "heard", "time", "log"}
 	}
 	return []string{
 		"commit", "applied", "apply", "log", "entries", "snapshot", "last", "base", "term", "match", "next",

@@ -9,7 +9,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/request"
@@ -73,7 +72,7 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []grader.TimelineEvent 
 	}
 	return append(out, grader.TimelineEvent{Time: v.Time, Server: v.Server, Peer: v.Peer, What: i18n.Sprintf(
 		"failed check: %v",
-		"未通过检查：%v", propertyname.Of(string(v.Property))), Violation: true})
+		"未通过检查：%v", check.PropertyName(string(v.Property))), Violation: true})
 }
 
 // focusOnStall returns the events before v, and the position of the stuck operation's call or -1. If a client of a

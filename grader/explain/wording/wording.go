@@ -9,7 +9,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -27,7 +26,7 @@ func CitesPaper(f *grader.Failure) bool {
 // Property returns the name of the violated property, with its section in the Raft paper if that helps. An example is
 // "Election Safety, §5.2".
 func Property(f *grader.Failure) i18n.Text {
-	name := propertyname.Of(f.Property)
+	name := check.PropertyName(f.Property)
 	if CitesPaper(f) {
 		return i18n.Sprintf("%v, %s", "%v，%s", name, f.Section)
 	}

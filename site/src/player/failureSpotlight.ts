@@ -4,6 +4,7 @@ import type { Proposal } from './decodedRun.ts';
 import { formatEntry } from './describe.ts';
 import type { PlayerMessages } from './messages.ts';
 import type { ClusterState, Model, NodeState } from './model.ts';
+import { PROPERTIES } from './properties.ts';
 import type { Spotlight } from './stage.ts';
 import { shortenCommand } from './stageLog.ts';
 import { Kind, type TraceRecord } from './trace.ts';
@@ -16,8 +17,6 @@ export interface LogEvidence {
   events: Spotlight['events'];
 }
 
-/** The properties that a server violates by applying a command that it shouldn't. */
-const APPLY_PROPERTIES = ['State Machine Safety', 'Commit Without Majority', 'Apply Integrity'];
 /** No stage has room for more of the indexes that a server skipped. */
 const MAX_SKIPPED = 24;
 /** A command that has waited less than this may just be on its way, and unrelated to the failure. */
@@ -48,7 +47,7 @@ function findIndexes(m: PlayerMessages, model: Model, at: number): LogEvidence |
   // Only the playground's checker states the index.
   let index = violation.index;
   if (!index && start) index = start.answer!.index;
-  if (!index && APPLY_PROPERTIES.includes(property)) index = ownApply?.index ?? 0;
+  if (!index && PROPERTIES[property]?.byApplying) index = ownApply?.index ?? 0;
   if (index <= 0) return null;
 
   const applied = (r: TraceRecord): Spotlight['events'][number] => {

@@ -2,9 +2,9 @@
 // keys and parameters. A string parameter `n` is a node's name, such as "S1".
 
 import type { Lang } from '../base/lang.ts';
+import { PROPERTIES } from './properties.ts';
 import { SETTING_MESSAGES, settingText } from './settingMessages.ts';
 import { DropReason } from './trace.ts';
-import { VIOLATION_HEADLINES } from './violations.ts';
 
 const shardList = (l: readonly number[]): string => `${l.length > 1 ? 'shards' : 'shard'} ${l.join(' ')}`;
 
@@ -222,7 +222,7 @@ const en = {
    * identify the property.
    */
   violated: (name: string) =>
-    VIOLATION_HEADLINES[name]?.en ?? (name ? `“${name}” is violated` : 'A property is violated'),
+    PROPERTIES[name]?.en ?? (name ? `“${name}” is violated` : 'A property is violated'),
   whichProperty: 'Which one?',
   brokenBanner: (headline: string, ms: number) => `${headline}, at ${ms} ms`,
   /** The names of the faults that stop a server, keyed by the kind of sim.Fault. */
@@ -585,7 +585,7 @@ const zh: PlayerMessages = {
   votedFor: (name) => `投票：${name}`,
   waitsToCrash: '即将崩溃',
   window: '时间跨度',
-  violated: (name) => VIOLATION_HEADLINES[name]?.zh ?? (name ? `性质“${name}”被破坏` : '有一条性质被破坏'),
+  violated: (name) => PROPERTIES[name]?.zh ?? (name ? `性质“${name}”被破坏` : '有一条性质被破坏'),
   whichProperty: '是哪一条？',
   brokenBanner: (headline, ms) => `${ms} 毫秒：${headline}`,
   faults: {

@@ -52,17 +52,11 @@
   });
 
   /** The five properties in Figure 3 of the Raft paper, plus the rule that a server votes only once per term. */
-  const SAFETY_PROPERTIES = [
-    'Election Safety',
-    'Leader Append-Only',
-    'Log Matching',
-    'Leader Completeness',
-    'State Machine Safety',
-    'Vote Once',
-  ];
-  /** `make golden` copies the names from the Go package internal/check/propertyname. */
-  const propertyNames = $derived<Record<string, string>>(lang === 'zh' ? chineseNames : {});
-  const properties = $derived([...SAFETY_PROPERTIES, ...(model.clients > 0 ? ['Fresh Reads'] : [])]);
+  /** The keys are the properties that the playground checks. `make reports` generates the file. */
+  const CHINESE_NAMES: Record<string, string> = chineseNames;
+  const properties = $derived(
+    Object.keys(CHINESE_NAMES).filter((property) => property !== 'Fresh Reads' || model.clients > 0),
+  );
   /** The time of each violated property's first violation, by property name. */
   const violationTimes = $derived.by(() => {
     void version;
@@ -142,7 +136,7 @@
             {#each properties as p (p)}
               {@const violationTime = violationTimes.get(p)}
               <li class:bad={violationTime !== undefined}>
-                {violationTime === undefined ? '✓' : '✸'} {propertyNames[p] ?? p}:
+                {violationTime === undefined ? '✓' : '✸'} {lang === 'zh' ? CHINESE_NAMES[p] : p}:
                 {violationTime === undefined ? m.holds : m.broke(formatMilliseconds(violationTime))}
               </li>
             {/each}

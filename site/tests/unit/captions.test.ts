@@ -1,6 +1,5 @@
 // Tests the cluster view's captions, its legend, and the dots that count a server's votes or acknowledgments.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createModel, parseScript } from '../../src/cluster/session.ts';
 import { DecodedRun } from '../../src/player/decodedRun.ts';
@@ -11,10 +10,9 @@ import { fullRingOf, Model, timerLeft } from '../../src/player/model.ts';
 import { eventCaption, idleCaption, isOfKind, keyEventsOf } from '../../src/player/playback.ts';
 import { talliesOf } from '../../src/player/tallies.ts';
 import { Kind, MsgKind, newRecord, Role, type TraceRecord } from '../../src/player/trace.ts';
-import { VIOLATION_HEADLINES } from '../../src/player/violations.ts';
 import { actionText, playgroundMessages } from '../../src/playground/messages.ts';
 import { emptyClusterScript, INITIAL_SCRIPT } from '../../src/playground/scenarios.ts';
-import { Engine, root } from './engine.ts';
+import { Engine } from './engine.ts';
 
 const engine = await Engine.load();
 
@@ -27,13 +25,6 @@ async function run(...actions: string[]) {
   await engine.runTo(engine.now + 100e6);
   return { model, state: model.stateAfter(model.count) };
 }
-
-test('each property of the grader has a headline', () => {
-  const source = readFileSync(`${root}internal/check/property.go`, 'utf8');
-  const names = [...source.matchAll(/ Property = "(.+?)"/g)].map((match) => match[1]);
-  // "Fresh Reads" is a property of the playground, so the grader's list doesn't include it.
-  assert.deepEqual(Object.keys(VIOLATION_HEADLINES).sort(), [...names, 'Fresh Reads'].sort());
-});
 
 test('a violation says what went wrong, with the whole reason', () => {
   // Each case has a language, the violated property, the failure's message, and the expected caption.

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { initialPageScenario } from '../../src/lesson/initialScenario.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
 import { buildPages, parseSections } from '../../src/lesson/pages.ts';
-import { EVENT_KEYS, lessonSchema, questionSchema, STATE_KEYS, textSchema } from '../../src/lesson/schema.ts';
+import { EVENT_KEYS, lessonSchema, questionSchema, STATE_KEYS } from '../../src/lesson/schema.ts';
 import { readLabFile, readLesson } from './course.ts';
 
 const names = lessonNames() as string[];
@@ -79,21 +79,6 @@ test('a lesson with `pages` and ::cluster is read', () => {
   const lesson = lessonSchema.parse(file);
   const pages = buildPages(lesson, parseSections(`Text\n\n::cluster\n\n${'## Page\n\n'.repeat(5)}`), 'Title');
   assert.deepEqual(initialPageScenario(lesson, pages[4]!).actions, file.pages[5]);
-});
-
-test('the hints are complete', () => {
-  const hints = JSON.parse(readLabFile('raft/hints.json')) as Record<string, Record<string, unknown>>;
-  assert.ok(Object.keys(hints).length >= 26);
-  for (const [name, h] of Object.entries(hints)) {
-    // Skip the entries that are keyed by a test's name ("part/test") instead of a property. They contain only hints,
-    // and the Go tests check them.
-    if (name.includes('/')) continue;
-    const texts = [h['title'], h['meaning'], ...(h['hints'] as unknown[])];
-    assert.ok(texts.length === 4 || texts.length === 5, `${name} needs two or three hints`);
-    for (const t of texts) textSchema.parse(t);
-    assert.match(String(h['section']), /^§/);
-    assert.match(String(h['kind']), /^(safety|liveness|budget|fault)$/);
-  }
 });
 
 test('both handouts have the same headings', () => {

@@ -11,11 +11,7 @@ import (
 	"github.com/raftlab/raftlab/internal/sim/action"
 )
 
-// FreshReads is the property that a get never returns a value that was already overwritten when the get started. It is
-// the part of linearizability that breaks when, for example, a deposed leader answers a read.
-const FreshReads check.Property = "Fresh Reads"
-
-// A readChecker checks FreshReads for the clients' operations, and reports the first get that is certainly stale. If
+// A readChecker checks Fresh Reads for the clients' operations, and reports the first get that is certainly stale. If
 // several writes stored the same value, a get of that value is stale only if all of these writes were overwritten.
 type readChecker struct {
 	servers  int
@@ -160,7 +156,7 @@ func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
 		peer = newer.client
 	}
 	c.pending = append(c.pending, sim.Record{Kind: sim.RecViolation, Node: o.client, Peer: peer,
-		Name: string(FreshReads)})
+		Name: string(check.FreshReads)})
 }
 
 // findOverwrite returns a write that certainly overwrote `old` before the get operation o started. It returns nil if

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/sim"
-	"github.com/raftlab/raftlab/wasm/internal/session"
 )
 
 // The operations add and write change a key, as put does. A get must return their value, and not an earlier one.
 func TestFreshReadsCoversAllWrites(t *testing.T) {
-	const stale = string(session.FreshReads)
+	const stale = string(check.FreshReads)
 	for _, c := range []struct{ name, actions, results, violation string }{
 		{"get after add", "client C1 add leader x 2; client C2 get leader x", "[2 2]", ""},
 		{"get after write", "client C1 write leader red; client C2 get leader file", "[ok red]", ""},

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/wasm/internal/session"
 )
@@ -227,8 +228,8 @@ func TestReadsOfAnOldLeader(t *testing.T) {
 	for _, c := range []struct{ reads, want, broken string }{
 		{"log", "[ok ok]", ""}, // C1's get blocks until the partition heals
 		{"index", "[ok ok]", ""},
-		{"leader", "[ok ok 1]", string(session.FreshReads)},
-		{"any", "[ok ok 1]", string(session.FreshReads)},
+		{"leader", "[ok ok 1]", string(check.FreshReads)},
+		{"any", "[ok ok 1]", string(check.FreshReads)},
 	} {
 		s := run(t, threeServers+"set reads "+c.reads+"\n")
 		s.Advance(2*sim.Second, nil)
@@ -325,7 +326,7 @@ func TestRandomClientOperationsUnderFaults(t *testing.T) {
 // must report nothing if reads go through the log.
 func TestFreshReadsReportsOnlyStaleReads(t *testing.T) {
 	for _, c := range []struct{ reads, want string }{
-		{"log", ""}, {"any", string(session.FreshReads)},
+		{"log", ""}, {"any", string(check.FreshReads)},
 	} {
 		s := run(t, threeServers+"set reads "+c.reads+"\n")
 		s.Advance(2*sim.Second, nil)

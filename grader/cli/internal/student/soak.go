@@ -15,7 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -139,7 +139,7 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, g *grading) {
 					fmt.Fprint(c.Stdout, s.First.Message.In(c.Lang), c.Tr("; ", "；"))
 				}
 				c.Print("runs that fail the check %s: %d\n", "未通过“%s”检查的运行：%d 次\n",
-					propertyname.Of(p).In(c.Lang), s.Properties[p])
+					check.PropertyName(p).In(c.Lang), s.Properties[p])
 			}
 		}
 		fmt.Fprintln(c.Stdout)

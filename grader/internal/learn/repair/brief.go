@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/runlog"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -53,7 +53,7 @@ func ruleOf(t *grader.TestResult) i18n.Text {
 	f := t.Failure
 	id, mistake, _ := diagnosis.Summarize(f.Cause)
 	switch {
-	case f.Property == propertyname.RaceFreedom:
+	case f.Property == check.RaceFreedom:
 		return i18n.New("The server has a data race", "服务器存在数据竞争")
 	case IsScript(t):
 		return i18n.Sprintf("The server breaks this rule: %v", "服务器违反了这条规则：%v", t.Title)

@@ -10,7 +10,6 @@ import (
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/advice"
 	"github.com/raftlab/raftlab/internal/check"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -167,7 +166,7 @@ func dataRaces(t *grader.TestResult) (list []*grader.Failure) {
 	for _, r := range t.Races {
 		list = append(list, &grader.Failure{
 			Violation: grader.Violation{
-				Kind: check.Fault, Property: propertyname.RaceFreedom, Seed: r.Seed, Time: r.Time, Server: r.Server,
+				Kind: check.Fault, Property: check.RaceFreedom, Seed: r.Seed, Time: r.Time, Server: r.Server,
 				Message: i18n.Sprintf("%v. %v %v", "%v。%v%v", r.Title(), r.Accesses[0].What, r.Accesses[1].What),
 			},
 			Explanation: grader.Explanation{Hints: []i18n.Text{r.Advice}},

@@ -16,7 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
-	"github.com/raftlab/raftlab/internal/check/propertyname"
+	properties "github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -109,7 +109,7 @@ func TestScriptsPassWithOtherSeeds(t *testing.T) {
 // A wrongAnswer is our solution with one edit.
 type wrongAnswer struct {
 	name, old, new string
-	want           string // the script that fails, or propertyname.RaceFreedom
+	want           string // the script that fails, or properties.RaceFreedom
 }
 
 const lockedVote = "\trf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\trf.seeTerm(args.Term)\n"
@@ -117,7 +117,7 @@ const lockedVote = "\trf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\trf.seeTerm(args.Te
 // wrongAnswers maps a quick test of an exam's first part to answers that pass that test.
 var wrongAnswers = map[string][]wrongAnswer{
 	"election/initial": {
-		{"no lock", lockedVote, "\trf.seeTerm(args.Term)\n", propertyname.RaceFreedom},
+		{"no lock", lockedVote, "\trf.seeTerm(args.Term)\n", properties.RaceFreedom},
 		{"votes for an older term", "args.Term < rf.currentTerm || ", "", "old_request"},
 		{"an old request restarts the timer", "!rf.upToDate(args) {\n", "!rf.upToDate(args) {\nrf.resetTimer()\n", "old_request"},
 		{"a rival restarts the timer", "\tif rf.votedFor == nobody ||", "rf.resetTimer()\nif rf.votedFor == nobody ||", "refused_rival"},

@@ -21,3 +21,18 @@ func TestEachStepIsASuspectForAKnownProperty(t *testing.T) {
 		}
 	}
 }
+
+// The report of a failed exam names the exercises that may be at fault. An exam can fail with any property that is
+// about Raft.
+func TestEachPropertyOfRaftHasSuspects(t *testing.T) {
+	suspects := Suspects(len(All()))
+	for _, d := range properties.Definitions {
+		switch d.Subject {
+		case properties.AboutOther, properties.AboutResults, properties.AboutOperations:
+			continue
+		}
+		if suspects[string(d.Property)] == nil {
+			t.Errorf("labs/steps/suspects.txt has no line for %s", d.Property)
+		}
+	}
+}
