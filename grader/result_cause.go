@@ -102,5 +102,12 @@ type CauseLine struct {
 	Breakpoint int `json:"breakpoint,omitempty"`
 }
 
+// CallerRole is the role of a call site. For example, if a cause lists a line in persist and then the line in Start
+// that calls persist, a report shows the label "called from here" next to the line in Start.
+//
+// A comparison with it is reliable only for causes that the running release found, because stored results may have an
+// older wording.
+var CallerRole = i18n.New("called from here", "从这里调用")
+
 // Place returns the file and the line, such as raft/raft.go:42.
 func (l CauseLine) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }

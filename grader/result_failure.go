@@ -7,9 +7,9 @@ package grader
 //  1. Declare it with omitempty or omitzero, because stored results lack it. Once released, its key is permanent.
 //  2. Set a field of Violation in run_failure.go. For any other, add a field to diagnosis.Findings, and let
 //     diagnosis.Choose copy it.
-//  3. If it reveals a line of code, remove it in package redact.
+//  3. If it reveals a line of code, remove it in view.WithoutLines.
 //  4. Print it in report/failure.go, and show it in site/src/player/FailureEvidence.svelte. If short reports need it,
-//     add it to package opening instead, and draw it in report/brief.go and FailureView.svelte.
+//     add it to package view instead, and draw it in report/brief.go and FailureView.svelte.
 //  5. Run "make golden player" to update the website's types, the expected outputs and the HTML replay.
 
 import (
@@ -175,7 +175,7 @@ type Explanation struct {
 	// or the failure that MIT's tester would report. It is absent if there are none.
 	KeyEvidence []i18n.Text `json:"keyEvidence,omitempty"`
 
-	// EvidenceWithLines repeats the items of Evidence and of Hints that reveal a source line, so that package redact can
+	// EvidenceWithLines repeats the items of Evidence and of Hints that reveal a source line, so that view.WithoutLines can
 	// remove them. It is absent if there are none.
 	EvidenceWithLines []i18n.Text `json:"evidenceWithLines,omitempty"`
 

@@ -12,7 +12,7 @@ import (
 	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
@@ -55,7 +55,7 @@ func (g *Grade) onlyDueParts() *Grade {
 }
 
 // feedbackText returns the feedback as plain text.
-func (g *Grade) feedbackText(v view) []byte {
+func (g *Grade) feedbackText(v visibility) []byte {
 	g = g.onlyDueParts()
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s\n", g.displayName())
@@ -83,7 +83,7 @@ func (g *Grade) feedbackText(v view) []byte {
 }
 
 // explainResult returns the report of the tests that the reader may see.
-func (g *Grade) explainResult(v view) []byte {
+func (g *Grade) explainResult(v visibility) []byte {
 	var b bytes.Buffer
 	o := v.options()
 	o.Verbose = false // one bug can fail 30 tests, so show each reason only once
@@ -136,7 +136,7 @@ func (g *Grade) otherSteps() []i18n.Text {
 }
 
 // explainRejectedAttempt explains why the last attempt has no result, or only a partial one.
-func (g *Grade) explainRejectedAttempt(v view) []byte {
+func (g *Grade) explainRejectedAttempt(v visibility) []byte {
 	if e := g.rejectedAttempt.buildError(); e != nil {
 		head := i18n.New("The last attempt could be tested only in part:", "最后一次提交只能运行部分测试：")
 		b := bytes.NewBufferString(head.In(v.lang) + "\n")
@@ -149,7 +149,7 @@ func (g *Grade) explainRejectedAttempt(v view) []byte {
 }
 
 // explainNoResult explains why there is no complete result, for example with the compiler's errors.
-func (g *Grade) explainNoResult(v view) []byte {
+func (g *Grade) explainNoResult(v visibility) []byte {
 	if g.isIncomplete() {
 		head := i18n.New("There is no grade yet, because a test has a bug. Please tell your instructor.",
 			"有测试存在缺陷，所以暂时没有成绩。请告知老师。")
@@ -283,7 +283,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 				t.BuildError = nil
 				t.Races = nil
 				if g.course.Feedback.HideLines {
-					t = *redact.Lines(&t)
+					t = *view.WithoutLines(&t)
 				}
 			} else {
 				t = *tg.result

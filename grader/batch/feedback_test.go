@@ -74,7 +74,7 @@ func TestFeedbackShowsTheNameAsWritten(t *testing.T) {
 		"":                        "bob",
 	} {
 		g := &Grade{Entry: Entry{Student: Student{ID: "bob", Name: name}}, Verdict: verdict.Nothing, record: &Record{}, course: &Course{}}
-		if got, _, _ := strings.Cut(string(g.feedbackText(view{lang: "en"})), "\n"); got != want {
+		if got, _, _ := strings.Cut(string(g.feedbackText(visibility{lang: "en"})), "\n"); got != want {
 			t.Errorf("the feedback for %q begins with %q, expected %q", name, got, want)
 		}
 	}
@@ -99,7 +99,7 @@ func TestFeedbackOnLateSubmissions(t *testing.T) {
 	}{{0, nil, ""}, {50, nil, "before the deduction for 1 late day)"}, {50, &replaced, ""}} {
 		course := &Course{Due: Time{due}, Late: LateRules{PerDay: c.perDay}, Students: map[string]*StudentRules{"ann": {Points: c.points}}}
 		g := gradeOf(course, lab, Entry{Student: Student{ID: "ann", Submitted: due.Add(time.Hour)}}, r)
-		text := string(g.feedbackText(view{lang: "en"}))
+		text := string(g.feedbackText(visibility{lang: "en"}))
 		if g.LateDays != 1 {
 			t.Errorf("%g%% a day: LateDays = %d, want 1", c.perDay, g.LateDays)
 		}

@@ -27,8 +27,8 @@ func (f *folder) isClosed(now time.Time) bool {
 	return c.latePolicy().IsTooLate(last, now, freeDays)
 }
 
-// A view determines how much of a result a reader may see, and in which language.
-type view struct {
+// A visibility determines how much of a result a reader may see, and in which language.
+type visibility struct {
 	lang      string
 	hints     int  // the number of hint levels to show
 	hideTests bool // whether to withhold the tests listed in the setting feedback.hidden
@@ -36,7 +36,7 @@ type view struct {
 }
 
 // studentView returns what the students may see at the given time.
-func (f *folder) studentView(now time.Time) view {
+func (f *folder) studentView(now time.Time) visibility {
 	v := f.course.studentView(f.isClosed(now))
 	v.hideTests = v.hideTests || f.neededElsewhere.tests
 	v.showSeeds = v.showSeeds && !f.neededElsewhere.seed
@@ -44,8 +44,8 @@ func (f *folder) studentView(now time.Time) view {
 }
 
 // studentView returns what the students may see while the lab is open, or once it is closed.
-func (c *Course) studentView(closed bool) view {
-	v := view{lang: cmp.Or(c.Feedback.Lang, "en"), hints: feedbackHints}
+func (c *Course) studentView(closed bool) visibility {
+	v := visibility{lang: cmp.Or(c.Feedback.Lang, "en"), hints: feedbackHints}
 	v.hideTests = !closed
 	v.showSeeds = closed || !c.hidesSeeds()
 	if c.Feedback.Hints != nil {
@@ -55,8 +55,8 @@ func (c *Course) studentView(closed bool) view {
 }
 
 // forInstructor returns a copy of v that shows all tests and seeds.
-func (v view) forInstructor() view { return view{lang: v.lang, hints: v.hints, showSeeds: true} }
+func (v visibility) forInstructor() visibility { return visibility{lang: v.lang, hints: v.hints, showSeeds: true} }
 
-func (v view) options() report.Options {
+func (v visibility) options() report.Options {
 	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.showSeeds}
 }

@@ -272,7 +272,7 @@ func TestAllReportsHaveTheSamePointsAndNotes(t *testing.T) {
 			return
 		}
 		g := gradeOf(&c.course, c.program.Lab(), Entry{}, &Record{Verdict: verdict.Graded, Result: res, Spec: Spec{Rules: res.Rules}})
-		v := view{lang: "en"}
+		v := visibility{lang: "en"}
 
 		var terminal, markdown, gradescope bytes.Buffer
 		var uploaded struct {

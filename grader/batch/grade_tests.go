@@ -7,8 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/advice"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/lab/score"
@@ -146,7 +145,7 @@ func (t *TestGrade) setScore(lab *grader.Lab, s score.Score) {
 
 	switch {
 	case s.ForAdvice:
-		t.result = advice.Enforce(lab, res)
+		t.result = view.EnforceAdvice(lab, res)
 	case res.Mistake == "":
 	case s.Passed:
 		t.result = asPassed(res)
@@ -204,7 +203,7 @@ func (g *Grade) withholdDetails() {
 		for i := range tests {
 			t := &tests[i]
 			if t.result != nil && g.course.Feedback.HideLines {
-				t.result = redact.Lines(t.result)
+				t.result = view.WithoutLines(t.result)
 			}
 			if t.result != nil && hidden[t.result.SameMistakeAs] {
 				t.result = withoutWaiver(t.result)
@@ -269,7 +268,7 @@ func (g *Grade) buildError() *submission.Error {
 // unlistedBuildError returns g's build error if no test in shown has it, because those tests are hidden or have full
 // marks. The error itself is no secret.
 func (g *Grade) unlistedBuildError(shown *grader.Result) *submission.Error {
-	if advice.BuildError(shown) != nil {
+	if view.BuildError(shown) != nil {
 		return nil
 	}
 	return g.buildError()

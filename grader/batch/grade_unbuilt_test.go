@@ -51,7 +51,7 @@ func TestFeedbackMentionsALastAttemptThatBuildsInPart(t *testing.T) {
 		f.assignment.score(p.Lab(), last, &Record{Verdict: verdict.Graded, Result: withUnbuilt(res, "b")}),
 	})
 
-	text := string(g.feedbackText(view{lang: "en"}))
+	text := string(g.feedbackText(visibility{lang: "en"}))
 	for _, want := range []string{"2 of 8 points", "The last attempt could be tested only in part", "undefined: missing"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the feedback lacks %q:\n%s", want, text)

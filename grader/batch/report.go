@@ -141,7 +141,7 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 }
 
 // writeStudentFiles writes a student's feedback in all formats, and the page for the interview.
-func (s *Store) writeStudentFiles(b *GradeBook, g *Grade, v view, formats []export.Format) error {
+func (s *Store) writeStudentFiles(b *GradeBook, g *Grade, v visibility, formats []export.Format) error {
 	var detailed *Grade
 	r, err := b.runStep(b.studentStep(g), func(stepResult) (_ stepResult, err error) {
 		detailed, err = b.withDetails(g)

@@ -85,7 +85,7 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 
 // writeFeedbackArchive writes feedback-canvas.zip or feedback-moodle.zip. If some students can't receive their
 // feedback that way, it lists them in b.Notes.
-func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) error {
+func (s *Store) writeFeedbackArchive(b *GradeBook, v visibility, system lms.System) error {
 	var all []feedbackAddress
 	var unreached []string
 	readers := make(map[feedbackAddress][]*Grade)
@@ -168,7 +168,7 @@ type feedbackParcel struct {
 // packFeedback writes an archive with the parcels, and returns the inputs of those that it contains. `earlier` has the
 // same for w's earlier archive, from which it copies the unchanged parcels.
 func (b *GradeBook) packFeedback(
-	w *lms.FeedbackWriter, parcels []feedbackParcel, earlier []string, v view,
+	w *lms.FeedbackWriter, parcels []feedbackParcel, earlier []string, v visibility,
 ) (packed []string, err error) {
 	earlier = slices.Sorted(slices.Values(earlier))
 	for _, p := range parcels {
@@ -188,7 +188,7 @@ func (b *GradeBook) packFeedback(
 	return packed, w.Close()
 }
 
-func (b *GradeBook) addParcel(w *lms.FeedbackWriter, p feedbackParcel, v view) error {
+func (b *GradeBook) addParcel(w *lms.FeedbackWriter, p feedbackParcel, v visibility) error {
 	s := b.folder.store
 	if p.team == nil {
 		dir := filepath.Join(s.dir, "students", p.firstReader.ID)

@@ -29,7 +29,7 @@ func TestFeedbackNamesTheVisibleFailedTests(t *testing.T) {
 		{Course{Tests: TestRules{Drop: first}}, "election/reelection, election/many"},
 		{Course{Feedback: FeedbackRules{Hidden: first}}, "election/reelection, election/many"},
 	} {
-		text := string(c.course.assignmentFor(lab).score(lab, Entry{}, record).feedbackText(view{lang: "en", hideTests: true}))
+		text := string(c.course.assignmentFor(lab).score(lab, Entry{}, record).feedbackText(visibility{lang: "en", hideTests: true}))
 		_, rest, _ := strings.Cut(text, "Tests: ")
 		if got, _, _ := strings.Cut(rest, "\n"); got != c.want {
 			t.Errorf("the failed tests are %q, want %q:\n%s", got, c.want, text)
@@ -61,7 +61,7 @@ func TestFeedbackExplainsHiddenTests(t *testing.T) {
 		{"zh", []string{"election/many"}, "上面的表格和结论只统计可见的测试。\n开头的总分还包含隐藏的测试。"},
 	} {
 		course := Course{Feedback: FeedbackRules{Hidden: c.hidden}}
-		text := string(course.assignmentFor(lab).score(lab, Entry{}, record).feedbackText(view{lang: c.lang, hideTests: true}))
+		text := string(course.assignmentFor(lab).score(lab, Entry{}, record).feedbackText(visibility{lang: c.lang, hideTests: true}))
 		if !strings.Contains(text, c.want) {
 			t.Errorf("want %q:\n%s", c.want, text)
 		}

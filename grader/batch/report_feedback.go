@@ -16,7 +16,7 @@ import (
 
 // writeFeedback writes both files, and sets g.replayTest. g must have its details, and `sheet` is its dueSheet. `kept`
 // is nil if the grading has no stored trace.
-func (s *Store) writeFeedback(g *Grade, sheet *export.Sheet, kept *storedTrace, v view, b *GradeBook) error {
+func (s *Store) writeFeedback(g *Grade, sheet *export.Sheet, kept *storedTrace, v visibility, b *GradeBook) error {
 	replay := g.replay(kept, v)
 	if replay != nil {
 		g.replayTest = kept.Test
@@ -36,7 +36,7 @@ func (g *Grade) feedbackPath() string { return path.Join("students", g.ID, "feed
 
 // replay returns the first failing run, or nil if its trace was not kept or its test is hidden. It also returns nil while
 // seeds are hidden, because a trace reveals its seed.
-func (g *Grade) replay(kept *storedTrace, v view) *report.ReplayPage {
+func (g *Grade) replay(kept *storedTrace, v visibility) *report.ReplayPage {
 	if kept == nil || kept.Trace == nil || !v.showSeeds {
 		return nil
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 // sheet converts a grade to the input of package export.
-func (g *Grade) sheet(title string, v view) *export.Sheet {
+func (g *Grade) sheet(title string, v visibility) *export.Sheet {
 	s := &export.Sheet{
 		Student: g.ID, Name: g.Name, Page: g.feedbackPath(), Player: g.replayTest, Interview: g.interviewPage,
 		Excused: g.excused, Title: title,
@@ -106,7 +106,7 @@ func (b *GradeBook) title() string { return cmp.Or(b.Course, b.Lab) }
 func (b *GradeBook) heading() string { return cmp.Or(b.options.heading, b.title()) }
 
 // dueSheet returns the sheet for a student's feedback, which omits the parts that aren't due yet.
-func (g *Grade) dueSheet(title string, v view) *export.Sheet {
+func (g *Grade) dueSheet(title string, v visibility) *export.Sheet {
 	sheet := g.onlyDueParts().sheet(title, v)
 	sheet.Student = g.displayName()
 	return sheet
@@ -114,7 +114,7 @@ func (g *Grade) dueSheet(title string, v view) *export.Sheet {
 
 // exportStudent writes a grade in the given formats. It removes the files of all other formats, because they may be
 // out of date. `due` is the result of dueSheet.
-func (s *Store) exportStudent(b *GradeBook, g *Grade, due *export.Sheet, v view, formats []export.Format) error {
+func (s *Store) exportStudent(b *GradeBook, g *Grade, due *export.Sheet, v visibility, formats []export.Format) error {
 	// The formats for Gradescope and GitHub Classroom keep the parts that aren't due yet, because the student is working
 	// on them.
 	seen := due
@@ -140,7 +140,7 @@ func (s *Store) exportStudent(b *GradeBook, g *Grade, due *export.Sheet, v view,
 }
 
 // writeClassFiles writes the files that cover all students.
-func (s *Store) writeClassFiles(b *GradeBook, v view, formats []export.Format) error {
+func (s *Store) writeClassFiles(b *GradeBook, v visibility, formats []export.Format) error {
 	_, err := b.runStep(b.classStep(), func(stepResult) (stepResult, error) {
 		var all []*export.Sheet
 		for _, g := range b.Students {
@@ -157,7 +157,7 @@ func (s *Store) writeClassFiles(b *GradeBook, v view, formats []export.Format) e
 
 // classSheet returns a student's sheet for the files that cover all students. It reads the student's records only if the
 // student's own files have changed.
-func (b *GradeBook) classSheet(g *Grade, v view) (*export.Sheet, error) {
+func (b *GradeBook) classSheet(g *Grade, v visibility) (*export.Sheet, error) {
 	sheet, err := remember(&b.folder.store.cache.sheets, b.stampOf(g), func() (*export.Sheet, error) {
 		detailed, err := b.withDetails(g)
 		if err != nil {
@@ -173,7 +173,7 @@ func (b *GradeBook) classSheet(g *Grade, v view) (*export.Sheet, error) {
 }
 
 // instructorSheet returns a sheet with all tests and seeds. g must have its details.
-func (b *GradeBook) instructorSheet(g *Grade, v view) *export.Sheet {
+func (b *GradeBook) instructorSheet(g *Grade, v visibility) *export.Sheet {
 	return g.sheet(b.title(), v.forInstructor())
 }
 
@@ -220,7 +220,7 @@ func (g *Grade) isOnTrack() bool {
 }
 
 // exportClass writes the class report, and the sheets of all students in the given formats.
-func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
+func (s *Store) exportClass(b *GradeBook, v visibility, formats []export.Format, title string, all []*export.Sheet) error {
 	sheets, names := b.classReportSheets(all)
 	class := export.ClassOf(b.heading(), sheets)
 	onTrack := make(map[string]bool)

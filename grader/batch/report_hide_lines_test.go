@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -88,7 +88,7 @@ func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := redact.Lines(&r.Result.Parts[0].Tests[0]).Failure
+		got := view.WithoutLines(&r.Result.Parts[0].Tests[0]).Failure
 		if !slices.Equal(got.Evidence, []i18n.Text{other}) || got.EvidenceWithLines != nil {
 			t.Errorf("%v became %v and %v", f.Evidence, got.Evidence, got.EvidenceWithLines)
 		}

@@ -91,7 +91,7 @@ func interviewScope(lab *grader.Lab, onReference bool) i18n.Text {
 }
 
 // writeInterview writes the page with the questions and the run for the examiner.
-func (s *Store) writeInterview(g *Grade, kept *storedTrace, v view, b *GradeBook) error {
+func (s *Store) writeInterview(g *Grade, kept *storedTrace, v visibility, b *GradeBook) error {
 	name := path.Join("interviews", g.ID+".html")
 	file := filepath.Join(s.dir, filepath.FromSlash(name))
 	if kept == nil || kept.Interview == nil || g.Verdict != verdict.Graded {

@@ -63,7 +63,7 @@ func (h *hasher) addLab(lab *grader.Lab) {
 }
 
 // addSettings adds the inputs that the files of all students share.
-func (h *hasher) addSettings(f *folder, v view, formats []export.Format) {
+func (h *hasher) addSettings(f *folder, v visibility, formats []export.Format) {
 	// Leave out three kinds of settings. A student's exceptions affect only that student's Grade, which addGrade covers.
 	// Flags such as --confirm don't affect these files. Paths differ between clones.
 	settings := *f.course
@@ -160,7 +160,7 @@ func (b *GradeBook) bookStep() step {
 }
 
 // readStamps returns the stamps of a results folder.
-func (s *Store) readStamps(f *folder, v view, formats []export.Format) *stamps {
+func (s *Store) readStamps(f *folder, v visibility, formats []export.Format) *stamps {
 	all := &stamps{current: make(map[string]stamp), hasher: newHasher(s)}
 	all.hasher.addSettings(f, v, formats)
 	all.settings = all.hasher.sum()

@@ -8,8 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
-	"github.com/raftlab/raftlab/grader/explain/advice"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -44,7 +43,7 @@ func withheldNames(record *Record) (names []string) {
 	if record == nil || record.Result == nil {
 		return nil
 	}
-	for _, t := range ranking.FailingTests(record.Result) {
+	for _, t := range view.FailingTests(record.Result) {
 		for _, w := range t.Failure.Withheld {
 			names = append(names, w.Name)
 		}
@@ -95,7 +94,7 @@ func (r *review) checkMachine() {
 // buildProblems returns the problems that kept all or some of r's tests from running, if they are of the given kind,
 // which is submission.Compile or submission.Refused.
 func (r *Record) buildProblems(kind submission.Kind) []submission.Problem {
-	if e := advice.BuildError(r.Result); e != nil && e.Kind == kind {
+	if e := view.BuildError(r.Result); e != nil && e.Kind == kind {
 		return e.Problems
 	}
 	if (kind == submission.Compile && r.Verdict == verdict.NoBuild) ||

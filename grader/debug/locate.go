@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -37,7 +37,7 @@ func (d *Debugger) Open() string {
 		writeLine(&b, "  %-6s %s  %s  %s", number, formatTime(e.Time), e.What.In(d.lang), e.Code)
 	}
 	b.WriteString(d.formatFailure() + d.formatCause())
-	for _, l := range opening.MarkedLines(f.Cause) {
+	for _, l := range view.MarkedLines(f.Cause) {
 		writeLine(&b, "  %s  %s%s", l.Place(), l.Text, formatComment(l.Note.In(d.lang)))
 	}
 
@@ -67,7 +67,7 @@ func (d *Debugger) formatCause() string {
 	if !c.What.IsZero() {
 		text = i18n.Sprintf("%v: %v", "%v：%v", text, c.What)
 	}
-	if missing := opening.Missing(c); !missing.IsZero() {
+	if missing := view.Missing(c); !missing.IsZero() {
 		text = i18n.Sprintf("%v %v", "%v%v", text, missing)
 	}
 	return strings.Map(spaceIfUnprintable, text.In(d.lang)) + "\n"

@@ -7,8 +7,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
 	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -33,14 +33,14 @@ const (
 // grading job does not know this setting. So addVariables handles both the top failure among MIT's tests and the top
 // failure among all tests. MIT's test costs points either way, so it goes first, and b.Keep gets its recording.
 func (b *Batch) addVariables(ctx context.Context, program *grader.Program, res *grader.Result) error {
-	inCourse := ranking.FixFirst(res.Only(func(t *grader.TestResult) bool { return t.InCourse != nil && *t.InCourse }))
+	inCourse := view.FixFirst(res.Only(func(t *grader.TestResult) bool { return t.InCourse != nil && *t.InCourse }))
 	if inCourse != nil {
 		if err := b.record(ctx, program, inCourse); err != nil {
 			return err
 		}
 	}
 
-	first := ranking.FixFirst(res)
+	first := view.FixFirst(res)
 	if first == nil || (inCourse != nil && first.Failure == inCourse.Failure) {
 		return nil
 	}

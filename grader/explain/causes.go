@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/check"
 )
 
@@ -27,7 +27,7 @@ func findCauses(res *grader.Result, isService bool, search func(*grader.Result) 
 		}
 	}
 
-	shown := ranking.ExamineFirst(res)
+	shown := view.ExamineFirst(res)
 	if err := search(moveShownFailureFirst(res)); err != nil || shown == nil {
 		return err
 	}
@@ -35,7 +35,7 @@ func findCauses(res *grader.Result, isService bool, search func(*grader.Result) 
 	delete(unexamined, shown.Failure)
 
 	// One trace of a service can use up the budget. If it proved nothing, give the other failures a second budget.
-	best := ranking.FixFirst(res).Failure
+	best := view.FixFirst(res).Failure
 	if rest := unexplained(res, shown); isService && len(rest) > 0 && !best.Cause.IsProven() && !best.Unfinished {
 		delete(unexamined, rest[0].Failure)
 		if err := search(&grader.Result{Parts: []grader.PartResult{{Tests: rest}}}); err != nil {
@@ -44,7 +44,7 @@ func findCauses(res *grader.Result, isService bool, search func(*grader.Result) 
 	}
 
 	for i := range maxSearchesAlone {
-		shown = ranking.FixFirst(res)
+		shown = view.FixFirst(res)
 		if i == 0 && !unexamined[shown.Failure] && !isService && lacksLead(shown.Failure) {
 			// The full search found nothing here. Another test may be a better example, but lacked the budget.
 			// Each search has a new budget, so guess only once.
@@ -63,7 +63,7 @@ func findCauses(res *grader.Result, isService bool, search func(*grader.Result) 
 
 // lacksLead reports whether f leaves the student without a place to start.
 func lacksLead(f *grader.Failure) bool {
-	return !ranking.HasLines(f) && !ranking.HasSentence(f) && !f.Unfinished && f.Kind != check.Budget
+	return !view.HasLines(f) && !view.HasSentence(f) && !f.Unfinished && f.Kind != check.Budget
 }
 
 // soonestWithoutLead returns the unexamined test without a lead that fails soonest, or nil. Safety violations
@@ -75,7 +75,7 @@ func soonestWithoutLead(res *grader.Result, unexamined map[*grader.Failure]bool)
 		}
 		return f.Time < g.Time
 	}
-	for _, t := range ranking.FailingTests(res) {
+	for _, t := range view.FailingTests(res) {
 		f := t.Failure
 		if unexamined[f] && lacksLead(f) && (best == nil || isBetter(f, best.Failure)) {
 			best = t

@@ -6,7 +6,7 @@
 //	verdict      package grader writes a failure's violation
 //	evidence     timeline keeps the run's events; tracer and recording repeat the run for its statements and variables
 //	explanation  each analysis returns a finding, and diagnosis.Choose picks among them
-//	view         opening, ranking, advice and package report only read
+//	view         packages view and report only read
 //
 // [Watch] explains each failure as far as its events and the source code allow. The grade command, batch grading and the
 // website then call [Failures], with different [Options]. That function first searches for the cause of each failure:
@@ -25,8 +25,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
 	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/view"
 )
 
 // Options selects the explanations that the function Failures adds. All options except Causes apply only to the
@@ -77,7 +77,7 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 	}
 
 	// FixFirst takes the causes into account, so it must run after FindCauses.
-	t := ranking.FixFirst(res)
+	t := view.FixFirst(res)
 	if t == nil {
 		return ctx.Err()
 	}
@@ -133,7 +133,7 @@ func add(lab *grader.Lab, f *grader.Failure, found diagnosis.Findings) {
 // The order matters because FindCauses has a limited budget, and guarantees a full search only for the first failure.
 // The report switches to another failure only if FindCauses finds a source line for it.
 func moveShownFailureFirst(res *grader.Result) *grader.Result {
-	first := ranking.ExamineFirst(res)
+	first := view.ExamineFirst(res)
 	if first == nil {
 		return res
 	}

@@ -7,8 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/courseyear"
@@ -30,7 +29,7 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) (none di
 	if o.OnReference == nil || !mayBeRaftOrService(t.Failure) {
 		return none
 	}
-	if opening.Subject(t.Failure) != "" && !pointsToRaft(t) {
+	if view.Subject(t.Failure) != "" && !pointsToRaft(t) {
 		return none // the report already sends the student to a line of the service, and neither outcome would change that
 	}
 
@@ -64,7 +63,7 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) (none di
 // about this one.
 func noteFailureOnReference(t *grader.TestResult, onReference *grader.Failure, testsLock bool) diagnosis.Note {
 	f := t.Failure
-	isOtherCheck := ranking.FailedCheck(f) != ranking.FailedCheck(onReference)
+	isOtherCheck := view.FailedCheck(f) != view.FailedCheck(onReference)
 	if isOtherCheck || f.Cause.IsProven() || f.Kind == check.Fault || raftBrokeRule(t) {
 		return diagnosis.Note{}
 	}
@@ -103,7 +102,7 @@ func suggestComparison(lab *grader.Lab, res *grader.Result) {
 	}
 	for _, part := range res.Parts {
 		for _, t := range part.Tests {
-			if f := t.Failure; f != nil && mayBeRaftOrService(f) && (opening.Focus(f, nil) != "" || f.KeyHistory != nil) {
+			if f := t.Failure; f != nil && mayBeRaftOrService(f) && (view.Focus(f, nil) != "" || f.KeyHistory != nil) {
 				add(lab, f, diagnosis.Findings{Notes: []diagnosis.Note{{Text: comparisonAdvice(&t), IsKey: true}}})
 			}
 		}
@@ -126,7 +125,7 @@ func comparisonAdvice(t *grader.TestResult) i18n.Text {
 func pointsToRaft(t *grader.TestResult) bool {
 	f := t.Failure
 	// A service that is busy calling Start is often stopped inside a correct Raft.
-	quotesRaft := f.Property != string(check.Work) && courseyear.IsFolderOf(path.Base(path.Dir(opening.Subject(f))), "raft")
+	quotesRaft := f.Property != string(check.Work) && courseyear.IsFolderOf(path.Base(path.Dir(view.Subject(f))), "raft")
 	return quotesRaft || causeIsInRaft(f) || raftBrokeRule(t)
 }
 

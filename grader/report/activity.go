@@ -12,8 +12,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -21,9 +20,9 @@ import (
 // writeWaits lists the lines at which the goroutines of each stuck node are blocked, optionally with their code.
 func (r *Report) writeWaits(nodes []grader.Activity, servers int, withCode bool) {
 	for _, a := range nodes {
-		var lines []opening.Line
+		var lines []view.Line
 		for _, w := range a.Waits {
-			l := opening.Line{File: w.At.File, Line: w.At.Line}
+			l := view.Line{File: w.At.File, Line: w.At.Line}
 			l.Note = i18n.Sprintf("%d× %s %v", "%d× %s %v", w.Count, w.Function, w.State)
 			if w.Count == 0 { // the goroutine has ended
 				l.Note = i18n.Sprintf("%s %v", "%s %v", w.Function, w.State)
@@ -88,18 +87,18 @@ var fieldPath = regexp.MustCompile(`^[\pL\p{Nd}_.]+$`)
 func suggestQuery(f *grader.Failure) string {
 	name := func(node int) string { return check.ShortName(node, f.Servers) }
 	switch c := f.Cause; {
-	case opening.IsStall(f):
+	case view.IsStall(f):
 		if node := chooseNodeToInspect(f); node >= 0 {
 			return "paths " + name(node)
 		}
 	case f.Property == string(check.NoDeadlock) && f.Server >= 0:
 		return "paths " + name(f.Server)
-	case ranking.HasLines(f) && fieldPath.MatchString(c.Variable):
+	case view.HasLines(f) && fieldPath.MatchString(c.Variable):
 		return "when " + name(c.Server) + "." + c.Variable
-	case ranking.HasLines(f) && f.Servers > 0 && c.Server >= f.Servers:
+	case view.HasLines(f) && f.Servers > 0 && c.Server >= f.Servers:
 		// The cause is in a client. The debugger stops only in servers, so the query must name the client.
 		return "paths " + name(c.Server)
-	case ranking.HasLines(f), len(f.History) > 0:
+	case view.HasLines(f), len(f.History) > 0:
 		return "paths"
 	}
 	return ""

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -70,7 +70,7 @@ func TestAPathIsGroupedByFunction(t *testing.T) {
 	checkShortReport(t, res)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `args.SecondValue=2`)
 
-	*failed = *redact.Lines(failed)
+	*failed = *view.WithoutLines(failed)
 	checkReport(t, exported(failed)+string(res.JSON()), `!step\(|It ran`)
 }
 
@@ -250,7 +250,7 @@ func TestTheMarkOfACutTakesNoRow(t *testing.T) {
 		checkReport(t, string(render(report.Options{Width: columns}, res)), regexp.QuoteMeta("in commit "+want+"\n"))
 	}
 
-	*failed = *redact.Lines(failed)
+	*failed = *view.WithoutLines(failed)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, onlyFirstFailure(res)), `!resetElectionTimer`)
 }
 

@@ -6,8 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -20,7 +19,7 @@ func (r *Report) Brief(t *grader.TestResult) {
 	brief := *r
 	brief.brief = true
 	brief.writeFailureHeading(t)
-	brief.writeWords("", ranking.FailureProblem(t))
+	brief.writeWords("", view.FailureProblem(t))
 	brief.writeBrief(t)
 }
 
@@ -62,17 +61,17 @@ func (r *Report) writeClues(f *grader.Failure, s sections) {
 	if s.hasOutput {
 		r.writeOutput(f, briefOutputLines)
 	}
-	if observation := opening.Observation(f); !observation.IsZero() {
+	if observation := view.Observation(f); !observation.IsZero() {
 		r.writeEvidence(observation)
 	}
 }
 
 // writeWords writes what the check saw in the failure of p.Example, and what went wrong if that is known. The label
 // precedes the check's message, and is empty below a heading with the test's name.
-func (r *Report) writeWords(label string, p ranking.Problem) {
+func (r *Report) writeWords(label string, p view.Problem) {
 	f := p.Example.Failure
 	if !r.hasListedWithheld {
-		r.writeWithheld(opening.Withheld(f))
+		r.writeWithheld(view.Withheld(f))
 	}
 
 	// The quoted code has the function and the callers, so the words name only the line.
@@ -87,21 +86,21 @@ func (r *Report) writeWords(label string, p ranking.Problem) {
 
 	switch {
 	case p.IsNoteRepeated:
-	case f.Unfinished && ranking.HasSentence(f):
+	case f.Unfinished && view.HasSentence(f):
 		r.writeSentence(f.Cause.What, r.style.plain)
-	case ranking.HasSentence(f):
+	case view.HasSentence(f):
 		at := wording.Milliseconds(f.Cause.Time)
 		r.writeSentence(i18n.Sprintf("At %s: %v", "%s 时：%v", at, f.Cause.What), r.style.plain)
 	default:
-		r.writeSentence(opening.Of(f).Conclusion, r.style.plain)
+		r.writeSentence(view.OpeningOf(f).Conclusion, r.style.plain)
 	}
-	r.writeSentence(opening.Missing(f.Cause), r.style.plain)
-	for _, note := range opening.Notes(f) {
+	r.writeSentence(view.Missing(f.Cause), r.style.plain)
+	for _, note := range view.Notes(f) {
 		r.writeSentence(note, r.style.plain)
 	}
 }
 
-// writeWithheld writes the result of [opening.Withheld].
+// writeWithheld writes the result of [view.Withheld].
 func (r *Report) writeWithheld(sentences []i18n.Text) {
 	for i, s := range sentences {
 		if i == 0 {
@@ -118,9 +117,9 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	f := t.Failure
 	r.writeText("", r.tr("%s fails. The full report follows.",
 		"%s 未通过。完整的报告稍后给出。", fullName(t)), r.style.bad)
-	r.writeWords("", ranking.FailureProblem(t))
-	r.quote("  ", opening.MarkedLines(f.Cause))
-	if f.KeyHistory != nil && !ranking.HasLines(f) && !f.Unfinished {
+	r.writeWords("", view.FailureProblem(t))
+	r.quote("  ", view.MarkedLines(f.Cause))
+	if f.KeyHistory != nil && !view.HasLines(f) && !f.Unfinished {
 		r.writeKeyHistory(f.KeyHistory)
 	}
 }

@@ -17,9 +17,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/advice"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -69,7 +67,7 @@ func (r *Report) render(write func(*Report)) string {
 
 // endWithResult implements Result for a terminal.
 func (r *Report) endWithResult(res *grader.Result) {
-	problems := ranking.Problems(res)
+	problems := view.Problems(res)
 	withheld := failuresOf(res)
 	r = r.skippingWithheld(withheld)
 	if r.opts.Ending.Summary == "" {
@@ -77,8 +75,8 @@ func (r *Report) endWithResult(res *grader.Result) {
 	}
 
 	// A failing test comes before a build error, because it belongs to an earlier part of the lab.
-	buildError := cmp.Or(advice.BuildError(res), r.opts.Ending.BuildError)
-	endsWithBuild := buildError != nil && ranking.FixFirst(res) == nil
+	buildError := cmp.Or(view.BuildError(res), r.opts.Ending.BuildError)
+	endsWithBuild := buildError != nil && view.FixFirst(res) == nil
 	others := 1 // the index of the first problem that doesn't end the report
 	if endsWithBuild {
 		others = 0
@@ -113,7 +111,7 @@ func (r *Report) endWithResult(res *grader.Result) {
 }
 
 // describeRowsAbove points to the rows that may have left the screen. It has no number, because rows aren't bugs.
-func describeRowsAbove(res *grader.Result, rows []ranking.Problem) i18n.Text {
+func describeRowsAbove(res *grader.Result, rows []view.Problem) i18n.Text {
 	switch {
 	case len(rows) == 0:
 		return i18n.Text{}
@@ -125,7 +123,7 @@ func describeRowsAbove(res *grader.Result, rows []ranking.Problem) i18n.Text {
 	return i18n.New("warnings above", "上面还有警告")
 }
 
-func breaksRule(p ranking.Problem) bool { return p.Advice != nil && p.Advice.BreaksRule }
+func breaksRule(p view.Problem) bool { return p.Advice != nil && p.Advice.BreaksRule }
 
 // writeOverview writes everything about a grading but its problems and its verdict.
 func (r *Report) writeOverview(res *grader.Result) {
@@ -163,7 +161,7 @@ func (r *Report) closingFor(res *grader.Result) closing {
 }
 
 // endWithFailure explains the failure to fix first. The long sections come first, then the code, and then the words.
-func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing) {
+func (r *Report) endWithFailure(res *grader.Result, p view.Problem, c closing) {
 	t := p.Example
 	f := t.Failure
 	s := r.sectionsOf(f, r.isDetailed(res))
@@ -188,7 +186,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 		r.writeRemark()
 		r.writeClosing(c)
 	})
-	history, quotes := takeFromHistory(s.history, s.code, opening.Focus(f, s.code))
+	history, quotes := takeFromHistory(s.history, s.code, view.Focus(f, s.code))
 	s.history, quotes = history, focusLast(quotes)
 
 	r.writeRule(t)
@@ -205,7 +203,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 }
 
 // endWithWarning explains the first warning of a grading without failures.
-func (r *Report) endWithWarning(res *grader.Result, p ranking.Problem, c closing) {
+func (r *Report) endWithWarning(res *grader.Result, p view.Problem, c closing) {
 	// Without a heading, this code would seem to belong to the previous warning.
 	if p.Race != nil {
 		r.writeSection(p.Tests[0], "")
@@ -263,7 +261,7 @@ func (r *Report) endWithRaces(list []grader.Race) {
 		end.writeSection(r.localize(list[0].Title()), "")
 		end.writeRace(list[0])
 
-		p := ranking.RaceProblem(list[0])
+		p := view.RaceProblem(list[0])
 		end.printf("\n")
 		end.writeLabeled("", r.localize(fixFirstLabel), r.describeWarning(p), r.style.bad)
 		c.word, c.style = r.localize(failedVerdict), r.style.bad

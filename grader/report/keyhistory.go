@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -51,7 +51,7 @@ func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 		for _, detail := range row.Details {
 			r.writeText(indent, r.localize(detail), r.style.plain)
 		}
-		r.quote("    ", r.linesToQuote(opening.RowCode(h, i)))
+		r.quote("    ", r.linesToQuote(view.RowCode(h, i)))
 	}
 
 	for _, note := range h.Notes {

@@ -1,7 +1,7 @@
 package report
 
 // This file arranges the code of an explanation for a terminal, so that the function with the focus is directly above
-// the words. The focus is the failure's place, or else the line around which its code was quoted (opening.Focus).
+// the words. The focus is the failure's place, or else the line around which its code was quoted (view.Focus).
 
 import (
 	"regexp"
@@ -10,23 +10,23 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // indexOfFocus returns the index of the line with IsFocus, or -1.
-func indexOfFocus(lines []opening.Line) int {
-	return slices.IndexFunc(lines, func(l opening.Line) bool { return l.IsFocus })
+func indexOfFocus(lines []view.Line) int {
+	return slices.IndexFunc(lines, func(l view.Line) bool { return l.IsFocus })
 }
 
 // takeFromHistory moves the code at the position `focus` from a key's history to the quotes, if only the history has
 // it. It changes neither argument. h may be nil.
-func takeFromHistory(h *grader.KeyHistory, quotes []opening.Quote, focus string) (*grader.KeyHistory, []opening.Quote) {
-	if h == nil || indexOfFocus(opening.Lines(quotes)) >= 0 {
+func takeFromHistory(h *grader.KeyHistory, quotes []view.Quote, focus string) (*grader.KeyHistory, []view.Quote) {
+	if h == nil || indexOfFocus(view.Lines(quotes)) >= 0 {
 		return h, quotes
 	}
-	i, code := opening.FocusRow(h, focus)
+	i, code := view.FocusRow(h, focus)
 	if i < 0 {
 		return h, quotes
 	}
@@ -34,7 +34,7 @@ func takeFromHistory(h *grader.KeyHistory, quotes []opening.Quote, focus string)
 	rest := *h
 	rest.Rows = slices.Clone(h.Rows)
 	rest.Rows[i].Lines = nil
-	if slices.ContainsFunc(code.Lines, func(l opening.Line) bool { return l.IsPlace }) {
+	if slices.ContainsFunc(code.Lines, func(l view.Line) bool { return l.IsPlace }) {
 		rest.Place = nil // another row with the same line must not inherit the mark
 	}
 
@@ -46,21 +46,21 @@ func takeFromHistory(h *grader.KeyHistory, quotes []opening.Quote, focus string)
 
 // focusLast reorders quotes to end with the function that has the focus. Without one, they end with the first quote.
 // The quotes after that one matter less and less, so they move to the front in reverse order.
-func focusLast(quotes []opening.Quote) []opening.Quote {
+func focusLast(quotes []view.Quote) []view.Quote {
 	if len(quotes) == 0 {
 		return nil
 	}
-	main := max(0, slices.IndexFunc(quotes, func(q opening.Quote) bool { return indexOfFocus(q.Lines) >= 0 }))
+	main := max(0, slices.IndexFunc(quotes, func(q view.Quote) bool { return indexOfFocus(q.Lines) >= 0 }))
 	last := quotes[main]
 	last.Lines, last.Whole = functionLast(last.Lines), functionLast(last.Whole)
 
 	later := slices.Clone(quotes[main+1:])
 	slices.Reverse(later)
-	return slices.Concat(later, quotes[:main], []opening.Quote{last})
+	return slices.Concat(later, quotes[:main], []view.Quote{last})
 }
 
 // functionLast moves the lines under the same heading as the focus to the end.
-func functionLast(lines []opening.Line) []opening.Line {
+func functionLast(lines []view.Line) []view.Line {
 	at := indexOfFocus(lines)
 	if at < 0 {
 		return lines
@@ -78,16 +78,16 @@ func functionLast(lines []opening.Line) []opening.Line {
 
 // fitAbove cuts the lines below the focus in a result of focusLast, until the focus fits on the screen together with
 // the words. Earlier lines merely scroll away.
-func (r *Report) fitAbove(words string, f *grader.Failure, quotes []opening.Quote) []opening.Quote {
+func (r *Report) fitAbove(words string, f *grader.Failure, quotes []view.Quote) []view.Quote {
 	if len(quotes) == 0 || r.opts.Ending.Rows == 0 {
 		return quotes
 	}
 	q := &quotes[len(quotes)-1]
 	at := indexOfFocus(q.Lines)
-	fits := func(lines []opening.Line) bool {
+	fits := func(lines []view.Line) bool {
 		// The row of the heading stands for that of the shell's prompt.
-		rest := opening.Quote{Lines: lines, Whole: lines, Sends: q.Sends}
-		code := r.render(func(r *Report) { r.writeCode(f, []opening.Quote{rest}) })
+		rest := view.Quote{Lines: lines, Whole: lines, Sends: q.Sends}
+		code := r.render(func(r *Report) { r.writeCode(f, []view.Quote{rest}) })
 		return r.countRows(strings.TrimPrefix(code, "\n")+words) <= r.opts.Ending.Rows
 	}
 	if at < 0 || !fits(q.Lines[at:at+1]) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 )
 
 // folderAt is a localFolder at the path dir.
@@ -57,9 +57,9 @@ func TestWrappingLeavesRoomForPathsAndKeepsThemWhole(t *testing.T) {
 }
 
 func TestTheMarkOfACutLeavesRoomForThePath(t *testing.T) {
-	line := opening.Line{File: "raft.go", Line: 4, Function: "commit", Text: "n++", AlsoRan: strings.Fields(strings.Repeat("persist ", 9))}
+	line := view.Line{File: "raft.go", Line: 4, Function: "commit", Text: "n++", AlsoRan: strings.Fields(strings.Repeat("persist ", 9))}
 	var b strings.Builder
-	New(&b, Options{Code: folderAt{fstest.MapFS{"raft.go": {}}, "a-long-folder"}}).quote("  ", []opening.Line{line})
+	New(&b, Options{Code: folderAt{fstest.MapFS{"raft.go": {}}, "a-long-folder"}}).quote("  ", []view.Line{line})
 
 	heading, _, _ := strings.Cut(b.String(), "\n")
 	if want := "  a-long-folder/raft.go:4, in commit (also ran: persist, persist, persist, +6)"; heading != want {

@@ -13,8 +13,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -42,7 +41,7 @@ func (r *Report) isDetailed(res *grader.Result) bool { return r.opts.Verbose || 
 
 // writeProblems writes the rows of res from the given index on. A detailed report first explains the test that each
 // failure's row is named after.
-func (r *Report) writeProblems(res *grader.Result, problems []ranking.Problem, from int) {
+func (r *Report) writeProblems(res *grader.Result, problems []view.Problem, from int) {
 	isDetailed := r.isDetailed(res)
 	for i, p := range problems {
 		if isDetailed && i >= from && p.Example != nil {
@@ -76,7 +75,7 @@ func (r *Report) writeProblems(res *grader.Result, problems []ranking.Problem, f
 }
 
 // writeProblemRow writes a row that isn't explained, with the command that tells more about it.
-func (r *Report) writeProblemRow(res *grader.Result, p ranking.Problem) {
+func (r *Report) writeProblemRow(res *grader.Result, p view.Problem) {
 	if p.Example != nil {
 		r.writeFinding(r.labelOf(p.Name, ""), r.formatInLine(p.Title), p)
 		r.writeOtherTests(res, p)
@@ -94,7 +93,7 @@ func (r *Report) writeProblemRow(res *grader.Result, p ranking.Problem) {
 }
 
 // commandFor returns the command that explains p in detail, or "" if seeds are hidden.
-func (r *Report) commandFor(p ranking.Problem) string {
+func (r *Report) commandFor(p view.Problem) string {
 	switch {
 	case r.opts.HideSeeds:
 		return ""
@@ -112,7 +111,7 @@ func (r *Report) commandFor(p ranking.Problem) string {
 
 // failuresOf returns the failure of each failing test in res.
 func failuresOf(res *grader.Result) (failures []*grader.Failure) {
-	for _, t := range ranking.FailingTests(res) {
+	for _, t := range view.FailingTests(res) {
 		failures = append(failures, t.Failure)
 	}
 	return failures
@@ -120,7 +119,7 @@ func failuresOf(res *grader.Result) (failures []*grader.Failure) {
 
 // listWithheld writes what the sandbox withheld from any of the failing runs.
 func (r *Report) listWithheld(failures []*grader.Failure) {
-	if sentences := opening.Withheld(failures...); sentences != nil {
+	if sentences := view.Withheld(failures...); sentences != nil {
 		r.printf("\n")
 		r.writeWithheld(sentences)
 	}
@@ -130,12 +129,12 @@ func (r *Report) listWithheld(failures []*grader.Failure) {
 // listWithheld writes them for all failures.
 func (r *Report) skippingWithheld(failures []*grader.Failure) *Report {
 	clone := *r
-	clone.hasListedWithheld = opening.Withheld(failures...) != nil
+	clone.hasListedWithheld = view.Withheld(failures...) != nil
 	return &clone
 }
 
 // explains reports whether a problem gets more than a row.
-func (r *Report) explains(res *grader.Result, p ranking.Problem, isFirst bool) bool {
+func (r *Report) explains(res *grader.Result, p view.Problem, isFirst bool) bool {
 	if p.Race != nil {
 		// The explanation is short, and replaces vet's finding about the same variable.
 		return res.Status != grader.Failed || r.isComplete(res)
@@ -144,9 +143,9 @@ func (r *Report) explains(res *grader.Result, p ranking.Problem, isFirst bool) b
 }
 
 // foldedAt returns the problems from index i on that share one row, or nil. A problem that fails a test is never
-// folded. It relies on the order of ranking.Problems, which lists all races together, and all advice.
-func (r *Report) foldedAt(res *grader.Result, problems []ranking.Problem, i int) []ranking.Problem {
-	isOther := func(p ranking.Problem) bool { return p.Kind != problems[i].Kind }
+// folded. It relies on the order of view.Problems, which lists all races together, and all advice.
+func (r *Report) foldedAt(res *grader.Result, problems []view.Problem, i int) []view.Problem {
+	isOther := func(p view.Problem) bool { return p.Kind != problems[i].Kind }
 	shown := slices.DeleteFunc(slices.Clone(problems[:i]), isOther)
 	left := slices.DeleteFunc(slices.Clone(problems[i:]), isOther)
 	hasRoom := r.isComplete(res) || (res.Status != grader.Failed && len(shown) < maxWarnings)
@@ -157,7 +156,7 @@ func (r *Report) foldedAt(res *grader.Result, problems []ranking.Problem, i int)
 }
 
 // writeFolded writes one row for several data races or pieces of advice.
-func (r *Report) writeFolded(res *grader.Result, problems []ranking.Problem) {
+func (r *Report) writeFolded(res *grader.Result, problems []view.Problem) {
 	text := i18n.New("Advice that costs no points. Add -v to read it.", "不扣分的建议。加上 -v 可查看。")
 	if slices.ContainsFunc(problems, breaksRule) {
 		text = i18n.New("Advice that costs no points, including a broken rule of Raft. Add -v to read it.",
@@ -185,7 +184,7 @@ func (r *Report) labelOf(name, description string) string {
 }
 
 // writeFinding writes a check's message after a label, and p.Note below it. The place follows the last of the two.
-func (r *Report) writeFinding(label, message string, p ranking.Problem) {
+func (r *Report) writeFinding(label, message string, p view.Problem) {
 	note := r.formatInLine(p.Note)
 	if note == "" {
 		message = r.withRemark(message, p.Where)
@@ -203,7 +202,7 @@ func (r *Report) writeFinding(label, message string, p ranking.Problem) {
 }
 
 // writeOtherTests writes what the other tests of a failure's row share with it. A complete report also names them.
-func (r *Report) writeOtherTests(res *grader.Result, p ranking.Problem) {
+func (r *Report) writeOtherTests(res *grader.Result, p view.Problem) {
 	if !p.Effect.IsZero() {
 		r.writeSentence(i18n.Sprintf("(%v)", "（%v）", p.Effect), r.style.plain)
 	}
@@ -212,12 +211,12 @@ func (r *Report) writeOtherTests(res *grader.Result, p ranking.Problem) {
 	}
 }
 
-func (r *Report) writeWarning(p ranking.Problem) {
+func (r *Report) writeWarning(p view.Problem) {
 	r.writeLabeled("", r.localize(warningLabel), r.describeWarning(p), r.style.liveness)
 }
 
 // describeWarning returns the title of a data race or a piece of advice, with its place and its test.
-func (r *Report) describeWarning(p ranking.Problem) string {
+func (r *Report) describeWarning(p view.Problem) string {
 	remark, where := p.Effect, p.Where
 	if p.Line != nil {
 		where = i18n.Verbatim(p.Line.Place())
@@ -237,13 +236,13 @@ func (r *Report) withRemark(sentence string, remark i18n.Text) string {
 }
 
 // writeFailureWords writes the words of a failure that has no heading. Their label names and describes the test.
-func (r *Report) writeFailureWords(res *grader.Result, p ranking.Problem) {
+func (r *Report) writeFailureWords(res *grader.Result, p view.Problem) {
 	r.writeWords(r.labelOf(p.Name, r.formatInLine(p.Example.Title)), p)
 	r.writeOtherTests(res, p)
 }
 
 // explainProblem writes a row with its explanation below it.
-func (r *Report) explainProblem(res *grader.Result, p ranking.Problem) {
+func (r *Report) explainProblem(res *grader.Result, p view.Problem) {
 	if p.Example != nil {
 		r.writeFailureWords(res, p)
 		r.writeRelatedRace(res, p.Example.Failure)

@@ -9,8 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
@@ -70,7 +69,7 @@ func TestEveryFailingTestIsListedOnce(t *testing.T) {
 		tests[random.IntN(len(tests))].Failure.Unfinished = seed%3 == 0
 
 		var list string
-		for _, p := range ranking.Problems(res) {
+		for _, p := range view.Problems(res) {
 			list += fmt.Sprintln(p.Tests)
 		}
 		for _, test := range tests {
@@ -132,7 +131,7 @@ func TestARuleAndAFunctionMakeAProblem(t *testing.T) {
 		first, second := res.Parts[0].Tests[0].Failure.Cause, res.Parts[0].Tests[1].Failure.Cause
 		first.Rule, first.Lines[0].Function = "entry-dropped", "AppendEntries"
 		second.Rule, second.Lines[0].Function = c.rule, c.function
-		if got := len(ranking.Problems(res)); got != c.want {
+		if got := len(view.Problems(res)); got != c.want {
 			t.Errorf("with a failure for %s in %s: got %d problems, want %d", c.rule, c.function, got, c.want)
 		}
 
@@ -140,7 +139,7 @@ func TestARuleAndAFunctionMakeAProblem(t *testing.T) {
 		passed.Status, passed.Failure = grader.Passed, nil
 		passed.Runs = []grader.RunResult{{Causes: []grader.Cause{*second}, WrongSteps: stepsOf(second)}}
 		res.Parts[0].Tests[0].Runs = []grader.RunResult{{Status: grader.Failed, WrongSteps: stepsOf(first)}}
-		if got := len(ranking.Problems(res)); got != c.want {
+		if got := len(view.Problems(res)); got != c.want {
 			t.Errorf("with advice for %s in %s: got %d problems, want %d", c.rule, c.function, got, c.want)
 		}
 	}
@@ -153,7 +152,7 @@ func stepsOf(c *grader.Cause) []grader.WrongStep {
 
 func TestOnlyAStackFrameIsACaller(t *testing.T) {
 	for role, want := range map[i18n.Text]string{
-		diagnosis.CallerRole:            `part0/test1 .*raft/a.go:18, [^:]* raft/b.go:38`,
+		grader.CallerRole:               `part0/test1 .*raft/a.go:18, [^:]* raft/b.go:38`,
 		i18n.Verbatim("sets baseIndex"): `!raft/a.go:18, [^:]* raft/b.go`,
 	} {
 		res := withTests(1, 18)
@@ -172,7 +171,7 @@ func TestExitsThroughOneHelperDifferByTheirCallers(t *testing.T) {
 		f.Kind, f.Property, f.Code = check.Fault, string(check.NoExit), "raft/a.go:18"
 		f.Cause.Rule, f.Cause.Kind, f.Cause.What = "stopped", "stop", i18n.Text{}
 		f.Cause.Lines[0].Function = "must"
-		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", line, diagnosis.CallerRole
+		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", line, grader.CallerRole
 	}
 	checkShortReport(t, res)
 }

@@ -8,8 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/racedetector"
 )
@@ -39,7 +38,7 @@ func (r *Report) listRaces(list []grader.Race) {
 	for _, race := range list[:shown] {
 		r.writeSection(r.localize(race.Title()), "")
 		r.writeRace(race)
-		r.writeCommand(r.localize(reproduceLabel), r.commandFor(ranking.RaceProblem(race)))
+		r.writeCommand(r.localize(reproduceLabel), r.commandFor(view.RaceProblem(race)))
 	}
 
 	if rest := list[shown:]; len(rest) > 0 {
@@ -54,7 +53,7 @@ func (r *Report) listRaces(list []grader.Race) {
 func (r *Report) writeRace(race grader.Race) {
 	for side, a := range race.Sides() {
 		r.writeSentence(a.What, r.style.plain)
-		r.quote("  ", []opening.Line{opening.RaceLine(race, side)})
+		r.quote("  ", []view.Line{view.RaceLine(race, side)})
 		// If the variable was accessed without a lock, show the call stack, because the missing Lock often belongs in
 		// a caller.
 		if len(a.Stack) > 1 && (r.opts.Verbose || a.Locks == nil) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -24,7 +24,7 @@ func (r *Report) writeRelatedRace(res *grader.Result, f *grader.Failure) {
 	r.writeSentence(text, r.style.liveness)
 	if sides := race.Sides(); sides != nil {
 		r.writeSentence(sides[0].What, r.style.plain)
-		r.quote("  ", []opening.Line{opening.RaceLine(*race, 0)})
+		r.quote("  ", []view.Line{view.RaceLine(*race, 0)})
 	}
 }
 

@@ -9,10 +9,9 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/recording"
-	"github.com/raftlab/raftlab/grader/explain/redact"
 	"github.com/raftlab/raftlab/grader/explain/shards"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -72,9 +71,9 @@ type runInfo struct {
 	Hash   string    `json:"hash"`
 	Grader string    `json:"grader"`
 	// Failure contains only the hints to show. MoreHints is the number of omitted hints.
-	Failure   *opening.Failure `json:"failure,omitempty"`
-	MoreHints int              `json:"moreHints,omitempty"`
-	Again     string           `json:"again,omitempty"` // the command that repeats the run
+	Failure   *view.Failure `json:"failure,omitempty"`
+	MoreHints int           `json:"moreHints,omitempty"`
+	Again     string        `json:"again,omitempty"` // the command that repeats the run
 
 	Sources   map[string]string    `json:"sources"` // the source code of the test, by file name
 	Variables *recording.Variables `json:"variables,omitempty"`
@@ -102,7 +101,7 @@ func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
 	if f := p.Test.Failure; f != nil && f.Seed == p.Run.Seed && !info.Passed {
 		n := min(max(p.Hints, 0), len(f.Hints))
 		info.MoreHints = len(f.Hints) - n
-		info.Failure = opening.ForPage(redact.Hints(f, n))
+		info.Failure = view.ForPage(view.WithHints(f, n))
 	}
 
 	for i := range t.Records {

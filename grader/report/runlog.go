@@ -15,7 +15,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/check"
 )
@@ -28,7 +28,7 @@ const logCodeColumn = 58
 var asciiLogSymbols = strings.NewReplacer("→", "->", "←", "<-", "↔", "<->", "…", "...")
 
 // Log writes the log of a run. It wraps no line, so that a search finds whole rows.
-func (r *Report) Log(log *runlog.Log) error {
+func (r *Report) Log(log *recording.Log) error {
 	w := bufio.NewWriter(r.w)
 	w.WriteString(r.formatLogHeading(log) + "\n")
 	files := r.logFileNames(log)
@@ -55,12 +55,12 @@ func (r *Report) Log(log *runlog.Log) error {
 }
 
 // formatLogHeading names the run, and explains the symbols that its rows have.
-func (r *Report) formatLogHeading(log *runlog.Log) string {
+func (r *Report) formatLogHeading(log *recording.Log) string {
 	var symbols []string
-	if slices.ContainsFunc(log.Rows, func(row runlog.Row) bool { return row.Kind == runlog.Output }) {
+	if slices.ContainsFunc(log.Rows, func(row recording.LogRow) bool { return row.Kind == recording.OutputRow }) {
 		symbols = append(symbols, r.tr("%s your prints", "%s 你的输出", r.glyph.bar))
 	}
-	if slices.ContainsFunc(log.Rows, func(row runlog.Row) bool { return row.IsMarked }) {
+	if slices.ContainsFunc(log.Rows, func(row recording.LogRow) bool { return row.IsMarked }) {
 		symbols = append(symbols, r.tr("* in the report", "* 报告中提到"))
 	}
 
@@ -72,7 +72,7 @@ func (r *Report) formatLogHeading(log *runlog.Log) string {
 }
 
 // formatLogText returns the styled text of a row, with its count. The width is 0 for the program's output.
-func (r *Report) formatLogText(row *runlog.Row, servers int, nodeStyle func(...any) string) (text string, columns int) {
+func (r *Report) formatLogText(row *recording.LogRow, servers int, nodeStyle func(...any) string) (text string, columns int) {
 	count := ""
 	if row.Count > 1 {
 		count = r.tr(" (%s%d until %s)", "（%s%d，直到 %s）", r.glyph.times, row.Count, wording.Milliseconds(row.Until))
@@ -84,7 +84,7 @@ func (r *Report) formatLogText(row *runlog.Row, servers int, nodeStyle func(...a
 		}
 		count = r.tr(" (also %s)", "（还有 %s）", strings.Join(names, " "))
 	}
-	if row.Kind == runlog.Output {
+	if row.Kind == recording.OutputRow {
 		return nodeStyle(r.glyph.bar) + " " + r.formatPrintedLine(row.Text.En) + r.style.dim(count), 0
 	}
 
@@ -94,15 +94,15 @@ func (r *Report) formatLogText(row *runlog.Row, servers int, nodeStyle func(...a
 	}
 	style := nodeStyle
 	switch row.Kind {
-	case runlog.Fault:
+	case recording.FaultRow:
 		style = r.style.bold
-	case runlog.Leader:
+	case recording.LeaderRow:
 		style = func(a ...any) string { return r.style.bold(nodeStyle(a...)) }
-	case runlog.Message, runlog.Note:
+	case recording.MessageRow, recording.NoteRow:
 		style = r.style.dim
-	case runlog.Failure:
+	case recording.FailureRow:
 		style = r.style.bad
-	case runlog.Event, runlog.Change, runlog.Operation, runlog.Output:
+	case recording.EventRow, recording.ChangeRow, recording.OperationRow, recording.OutputRow:
 	}
 	return style(text) + r.style.dim(count), width(text + count)
 }
@@ -135,7 +135,7 @@ func (r *Report) formatPrintedLine(line string) string {
 
 // logFileNames returns the name under which the log shows each file. It omits the folder to save room, unless two files
 // have the same name, as server.go does in the packages of a sharded service.
-func (r *Report) logFileNames(log *runlog.Log) map[string]string {
+func (r *Report) logFileNames(log *recording.Log) map[string]string {
 	names, files := map[string]string{}, map[string]int{}
 	for i := range log.Rows {
 		if file := log.Rows[i].File; file != "" && names[file] == "" {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -13,26 +13,26 @@ import (
 
 // Each row is one line. Of the control characters in the program's texts, only tabs and colors reach the terminal.
 func TestLogHasOneSafeLineForEachRow(t *testing.T) {
-	log := &runlog.Log{Test: "faults/lossy", Seed: 7, Servers: 3, Rows: []runlog.Row{
-		{Kind: runlog.Fault, Node: -1, Text: i18n.New("links cut: S0↔S1", "断开的链路：S0↔S1")},
+	log := &recording.Log{Test: "faults/lossy", Seed: 7, Servers: 3, Rows: []recording.LogRow{
+		{Kind: recording.FaultRow, Node: -1, Text: i18n.New("links cut: S0↔S1", "断开的链路：S0↔S1")},
 		{
-			Kind: runlog.Change, Node: 0, Text: i18n.Verbatim("term=3…5"), File: "raft/raft.go", Lines: []int{9, 9},
+			Kind: recording.ChangeRow, Node: 0, Text: i18n.Verbatim("term=3…5"), File: "raft/raft.go", Lines: []int{9, 9},
 			Count: 3, Until: sim.Second,
 		},
 		{
-			Kind: runlog.Change, Node: 1, Text: i18n.Verbatim("a=1 b=2"), File: "kv/server.go", Lines: []int{4, 5},
+			Kind: recording.ChangeRow, Node: 1, Text: i18n.Verbatim("a=1 b=2"), File: "kv/server.go", Lines: []int{4, 5},
 			Others: []int{0, 2},
 		},
 		{
-			Kind: runlog.Change, Node: 2, Text: i18n.Verbatim("c=\x1b[2J\n1"), File: "rsm/server.go", Lines: []int{6},
+			Kind: recording.ChangeRow, Node: 2, Text: i18n.Verbatim("c=\x1b[2J\n1"), File: "rsm/server.go", Lines: []int{6},
 			IsMarked: true,
 		},
 		{
-			Kind: runlog.Output, Time: 12 * sim.Second, Node: 3,
+			Kind: recording.OutputRow, Time: 12 * sim.Second, Node: 3,
 			Text: i18n.Verbatim("\x1b[31m任期\t2\x1b[2J\x1b]0;title\a\rend"),
 		},
 		{
-			Kind: runlog.Failure, Time: 120 * sim.Second, Node: -1, Text: i18n.New("the test fails", "测试失败"),
+			Kind: recording.FailureRow, Time: 120 * sim.Second, Node: -1, Text: i18n.New("the test fails", "测试失败"),
 			IsMarked: true,
 		},
 	}}

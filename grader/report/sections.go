@@ -9,8 +9,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/check"
 )
 
@@ -19,7 +18,7 @@ const briefEvents = 5
 
 // sections holds the parts of a failure that an explanation shows below its words. A zero field is left out.
 type sections struct {
-	code    []opening.Quote
+	code    []view.Quote
 	waits   []grader.Activity      // the nodes whose blocked goroutines are listed
 	history *grader.KeyHistory     // takes the place of steps and events
 	steps   []grader.TimelineEvent // the short timeline under "What happened"
@@ -33,7 +32,7 @@ type sections struct {
 // ShowsVariables reports whether the report of res has a section for the variables of the failed test t. Finding them
 // repeats the run, so a command asks first.
 func (r *Report) ShowsVariables(res *grader.Result, t *grader.TestResult) bool {
-	for i, tests := range ranking.Groups(res) {
+	for i, tests := range view.Groups(res) {
 		example := tests[0]
 		if fullName(example) != fullName(t) {
 			continue
@@ -47,7 +46,7 @@ func (r *Report) ShowsVariables(res *grader.Result, t *grader.TestResult) bool {
 // sectionsOf returns the sections of a detailed or a short explanation of f.
 func (r *Report) sectionsOf(f *grader.Failure, isDetailed bool) sections {
 	s := sections{
-		code: opening.Code(f, isDetailed), waits: r.relevantWaits(f), history: f.KeyHistory, steps: r.relevantSteps(f),
+		code: view.Code(f, isDetailed), waits: r.relevantWaits(f), history: f.KeyHistory, steps: r.relevantSteps(f),
 	}
 	if !isDetailed {
 		return r.shorten(s, f)
@@ -67,11 +66,11 @@ func (r *Report) showsEventLog() bool {
 
 // shorten returns the sections that the cause of f and its code leave a need for.
 func (r *Report) shorten(s sections, f *grader.Failure) sections {
-	if opening.ShowsStall(f) {
+	if view.ShowsStall(f) {
 		s.history = nil // it may be about another server than the stuck one
 	}
 	hasEvents := len(s.steps) > 0 || s.history != nil
-	isExplained := opening.IsExplained(f)
+	isExplained := view.IsExplained(f)
 
 	switch {
 	case f.Cause.IsProven() && len(f.Cause.Paths) > 0 && f.Property != string(check.NoDeadlock):
@@ -84,7 +83,7 @@ func (r *Report) shorten(s sections, f *grader.Failure) sections {
 	case s.history != nil:
 	case len(f.History) > 0, f.Servers > 0 && f.Kind == check.Safety:
 		s.hasTimeline = true // a client's wrong result only makes sense together with all earlier operations
-	case isExplained, opening.ShowsStall(f):
+	case isExplained, view.ShowsStall(f):
 	case f.Kind == check.Liveness: // the first events have the request that got stuck
 		s.hasTimeline, s.steps = true, s.steps[:min(len(s.steps), briefEvents)]
 	default: // other failures follow from their last events
@@ -92,7 +91,7 @@ func (r *Report) shorten(s sections, f *grader.Failure) sections {
 	}
 
 	// A timeline or a key's history already lists the clients' operations.
-	s.hasDifference = opening.ShowsDifference(f) || (len(f.History) > 0 && !hasEvents)
+	s.hasDifference = view.ShowsDifference(f) || (len(f.History) > 0 && !hasEvents)
 	s.hasStack = f.Property == string(check.NoPanic)
 	s.hasOutput = !isExplained && !hasCausePrints(f)
 

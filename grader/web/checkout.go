@@ -15,8 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/courselabs"
 	"github.com/raftlab/raftlab/grader/report"
@@ -71,10 +70,10 @@ func (a *app) analyze(args []js.Value) (any, error) {
 	}
 
 	a.analyzed = res
-	analysis := map[string]any{"problems": ranking.Problems(res)}
+	analysis := map[string]any{"problems": view.Problems(res)}
 	if t := report.FixFirst(res); t != nil {
 		analysis["test"] = t.Part + "/" + t.Name
-		analysis["failure"] = opening.ForPage(t.Failure)
+		analysis["failure"] = view.ForPage(t.Failure)
 	}
 	return toJSON(analysis), nil
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/vet"
 )
@@ -52,9 +52,9 @@ func (a *app) cause(args []js.Value) (any, error) {
 	}
 
 	return toJSON(struct {
-		*opening.Failure
+		*view.Failure
 		NeedsReference bool `json:"needsReference,omitempty"`
-	}{opening.ForPage(t.Failure), needsReference}), nil
+	}{view.ForPage(t.Failure), needsReference}), nil
 }
 
 // compare implements the JavaScript function compare(i, outcome, failure, module). It completes a failure from cause()
@@ -78,7 +78,7 @@ func (a *app) compare(args []js.Value) (any, error) {
 	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), options); err != nil {
 		return nil, err
 	}
-	return toJSON(opening.ForPage(t.Failure)), nil
+	return toJSON(view.ForPage(t.Failure)), nil
 }
 
 // failedTest returns a test that consists of run i, given the JSON of that run's outcome.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -121,5 +121,5 @@ func (a *app) replay(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return toJSON(opening.ForPage(res.Failure)), nil
+	return toJSON(view.ForPage(res.Failure)), nil
 }

@@ -25,7 +25,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/learn/livecluster"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/internal/progress"
@@ -542,7 +542,7 @@ func (a *app) run(args []js.Value) (any, error) {
 		return nil, err
 	}
 
-	v := map[string]any{"outcome": toJSON(opening.ForOutcome(out))}
+	v := map[string]any{"outcome": toJSON(view.ForOutcome(out))}
 	if out.Failure != nil {
 		trace, err := out.Trace.Encode()
 		if err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/vet"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -32,10 +32,10 @@ func (a *app) races(args []js.Value) (any, error) {
 
 func racesJSON(res *grader.Result) any {
 	return toJSON(struct {
-		Races     []grader.Race     `json:"races"`
-		Unchecked i18n.Text         `json:"unchecked,omitzero"`
-		Problems  []ranking.Problem `json:"problems"`
-	}{append([]grader.Race{}, res.Races()...), res.RacesUnchecked, ranking.Problems(res)})
+		Races     []grader.Race  `json:"races"`
+		Unchecked i18n.Text      `json:"unchecked,omitzero"`
+		Problems  []view.Problem `json:"problems"`
+	}{append([]grader.Race{}, res.Races()...), res.RacesUnchecked, view.Problems(res)})
 }
 
 // vetFindings runs the static checks on the source of the loaded program. It is passed to package explain as a

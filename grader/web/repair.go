@@ -11,7 +11,7 @@ import (
 	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 )
 
@@ -35,22 +35,22 @@ func (a *app) judgeRepair(args []js.Value) (any, error) {
 
 	type failedTest struct {
 		*grader.TestResult
-		Failure *opening.Failure `json:"failure"`
+		Failure *view.Failure `json:"failure"`
 	}
 	var failed *failedTest
-	var outcome *opening.Outcome
+	var outcome *view.Outcome
 	run := -1
 	if t := verdict.Failed; t != nil {
-		failed = &failedTest{t, opening.ForPage(t.Failure)}
+		failed = &failedTest{t, view.ForPage(t.Failure)}
 		if repair.CanRepeat(t) {
 			run, outcome = a.failedRun(t)
 		}
 	}
 	return toJSON(struct {
 		*repair.Verdict
-		Failed  *failedTest      `json:"failed,omitempty"`
-		Run     int              `json:"run"`
-		Outcome *opening.Outcome `json:"outcome,omitempty"`
+		Failed  *failedTest   `json:"failed,omitempty"`
+		Run     int           `json:"run"`
+		Outcome *view.Outcome `json:"outcome,omitempty"`
 	}{verdict, failed, run, outcome}), nil
 }
 
@@ -73,10 +73,10 @@ func (a *app) judgeExam(args []js.Value) (any, error) {
 }
 
 // failedRun returns the run that t.Failure describes: its index in a.watchableRuns(), and its outcome.
-func (a *app) failedRun(t *grader.TestResult) (int, *opening.Outcome) {
+func (a *app) failedRun(t *grader.TestResult) (int, *view.Outcome) {
 	run := t.Runs[slices.IndexFunc(t.Runs, func(r grader.RunResult) bool { return r.Seed == t.Failure.Seed })]
 	index := slices.Index(a.watchableRuns(), grader.Run{Part: t.Part, Test: t.Name, Seed: run.Seed})
-	return index, new(opening.ForOutcome(&grader.Outcome{Run: run, Failure: t.Failure}))
+	return index, new(view.ForOutcome(&grader.Outcome{Run: run, Failure: t.Failure}))
 }
 
 // summarizeExam implements the JavaScript function brief({test, functions}). It returns the short explanation of an

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/progress"
 )
 
@@ -20,7 +20,7 @@ type trackers map[string]*progress.Tracker
 // A reviewedResult is a result with the problems that the terminal's report would show.
 type reviewedResult struct {
 	*grader.Result
-	Problems []ranking.Problem `json:"problems"`
+	Problems []view.Problem `json:"problems"`
 }
 
 // review implements the JavaScript function review(outcomes, lang). It returns the verdict with the causes of all
@@ -49,5 +49,5 @@ func (a *app) review(args []js.Value) (any, error) {
 	return toJSON(struct {
 		Result reviewedResult    `json:"result"`
 		Change *progress.Summary `json:"change"`
-	}{reviewedResult{res, ranking.Problems(res)}, change}), nil
+	}{reviewedResult{res, view.Problems(res)}, change}), nil
 }

@@ -10,7 +10,7 @@ import (
 	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/report"
 )
@@ -50,7 +50,7 @@ func (a *app) writeLog(args []js.Value) (any, error) {
 	if t.Failure != nil {
 		t.Failure.Seed = run.Seed
 	}
-	log, err := runlog.New(context.Background(), a.program, t, &r.Outcome.Run, runlog.Options{Verbose: r.Verbose})
+	log, err := recording.NewLog(context.Background(), a.program, t, &r.Outcome.Run, recording.LogOptions{Verbose: r.Verbose})
 	if err != nil {
 		return nil, err
 	}

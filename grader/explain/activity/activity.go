@@ -2,7 +2,7 @@
 // run, such as the step that broke a rule. For a stuck node, [Paths] returns all paths that its goroutines take, and
 // [Waits] returns the lines at which they are blocked. An [Activity] holds both. For a flood of RPCs, [Flood] returns
 // the path that starts them most often. The package knows nothing about Raft, and doesn't guess which statement is
-// wrong. It ranks the lines of a path, but leaves it to package opening to cut the path for a report.
+// wrong. It ranks the lines of a path, but leaves it to package view to cut the path for a report.
 //
 // Paths come from the execution trace (package exectrace), a list of the statements that ran. The compiler merges and
 // reorders small statements, so the trace can't prove that such a statement never ran, or that a goroutine is blocked.

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
@@ -16,7 +15,8 @@ func TestEveryObservedRuleCanBeTheCause(t *testing.T) {
 		if row.Rule == observer.TimerKept {
 			continue // the observer decides that only after a run has passed
 		}
-		_, title, hint := Summarize(&grader.Cause{Rule: string(row.Rule)})
+		_, title := TitleOf(string(row.Rule))
+		hint := HintOfRule(string(row.Rule))
 		if !slices.Contains(replayRules, ruleNamed(string(row.Rule))) {
 			t.Errorf("%s is not in replayRules, want a rule for it, or PartOf", row.Rule)
 		}

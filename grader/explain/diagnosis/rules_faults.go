@@ -64,7 +64,7 @@ func stackLines(code *exectrace.Code, stack string, role i18n.Text, server int, 
 func Stopped(code *exectrace.Code, broken check.Property, stack string, server int, time sim.Time) *Cause {
 	for goroutine := range strings.SplitSeq(stack, "\n\n") {
 		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
-		if lines := stackLines(code, callers, CallerRole, server, time); lines != nil {
+		if lines := stackLines(code, callers, grader.CallerRole, server, time); lines != nil {
 			lines[0].Role = i18n.Text{}
 			c := newCause(stopped, grader.CauseStop, time, server)
 			c.addLines(lines)
@@ -113,7 +113,7 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	for g := range strings.SplitSeq(goroutines, "\n\n") {
 		callers, _, _ := strings.Cut(g, "\ncreated by ")
 		if strings.Contains(callers, " [chan send") && strings.Contains(callers, "\n"+holder[1]+"(") {
-			senders = append(senders, stackLines(code, callers, CallerRole, server, time))
+			senders = append(senders, stackLines(code, callers, grader.CallerRole, server, time))
 		}
 	}
 	if len(senders) != 1 || senders[0] == nil {

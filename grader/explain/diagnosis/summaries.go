@@ -3,19 +3,21 @@ package diagnosis
 import (
 	"cmp"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
-// Summarize describes a cause without the details of its run, for a report about many programs. Causes with the same
-// id are the same mistake. The id is "" if c is nil, or only shows where the program failed. The hint may be empty.
-func Summarize(c *grader.Cause) (id string, title, hint i18n.Text) {
-	r := ruleNamed(cmp.Or(c, new(grader.Cause)).Rule)
+// TitleOf returns the title of the named rule's mistake. Rules that detect the same mistake have the same id. The id is
+// "" if the rule is unknown, or only shows where the program failed.
+func TitleOf(rule string) (id string, title i18n.Text) {
+	r := ruleNamed(rule)
 	if r.title.en == "" {
-		return "", i18n.Text{}, i18n.Text{}
+		return "", i18n.Text{}
 	}
-	return cmp.Or(r.title.id, r.name), i18n.Text{En: r.title.en, Zh: r.title.zh}, r.hint
+	return cmp.Or(r.title.id, r.name), i18n.Text{En: r.title.en, Zh: r.title.zh}
 }
+
+// HintOfRule returns the hint that fits every cause of the named rule. It may be empty.
+func HintOfRule(rule string) i18n.Text { return ruleNamed(rule).hint }
 
 // A title names a rule's mistake, in English and in Chinese.
 type title struct {

@@ -1,5 +1,8 @@
 // Package recording repeats a run, and reads the student's variables after each event. It restores the server's memory
 // after each reading, so the run stays the same. The debugger, the HTML replay and oral exams are based on recordings.
+//
+// [NewLog] describes a whole run as a list of rows, and [LoadWithProbes] prepares a program whose variables the website
+// reads while it runs. The package serves raftlab's front ends, and changes freely.
 package recording
 
 import (

@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -76,7 +76,7 @@ func TestAdviceNamesItsLine(t *testing.T) {
 				t.Errorf("want %q:\n%s", c.want, &shown)
 			}
 
-			*passed = *redact.Lines(passed)
+			*passed = *view.WithoutLines(passed)
 			if string(res.JSON()) != before || res.Status != grader.Passed {
 				t.Error("the search has changed more than the lines")
 			}
@@ -111,7 +111,7 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 	if want := "same mistake also occurs in " + other; !strings.Contains(shown.String(), want) {
 		t.Errorf("want %q:\n%s", want, &shown)
 	}
-	if c := redact.Lines(failed).Failure.Cause; c.Others != nil {
+	if c := view.WithoutLines(failed).Failure.Cause; c.Others != nil {
 		t.Errorf("a course that hides lines shows %+v", c.Others)
 	}
 }

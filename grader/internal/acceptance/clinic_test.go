@@ -19,9 +19,8 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/recording"
-	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/learn/casestudy"
 	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
@@ -79,7 +78,7 @@ func checkLog(t *testing.T, c clinic.Case, program *grader.Program, test *grader
 		t.Fatal(err)
 	}
 	for i, row := range log.Rows {
-		isCause := row.Kind == runlog.Failure && i < len(log.Rows)-1
+		isCause := row.Kind == recording.FailureRow && i < len(log.Rows)-1
 		if isCause || row.IsMarked || row.File != "" {
 			t.Errorf("the row %+v gives away an answer", row)
 		}
@@ -284,8 +283,8 @@ func TestClinicExplainsFailedRepairs(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			o := opening.Of(v.Failed.Failure)
-			if got := opening.Focus(v.Failed.Failure, o.Code); got != tc.wantFocus {
+			o := view.OpeningOf(v.Failed.Failure)
+			if got := view.Focus(v.Failed.Failure, o.Code); got != tc.wantFocus {
 				t.Errorf("the explanation points to %q, expected %q", got, tc.wantFocus)
 			}
 			if got := slices.Contains(o.Notes, c.Needs); got != tc.wantsNeeds {

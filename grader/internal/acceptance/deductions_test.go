@@ -13,7 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 )
@@ -128,7 +128,7 @@ func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp
 				if enforced := lab.EnforceAdvice(&test); enforced.Points != 0 || enforced.Failure.Kind == check.Safety {
 					t.Errorf("enforced advice gives %g points, and %+v", enforced.Points, enforced.Failure)
 				}
-				if shown := strings.Join(report.Advice(redact.Lines(&test), "en"), "\n"); strings.Contains(shown, ".go:") {
+				if shown := strings.Join(report.Advice(view.WithoutLines(&test), "en"), "\n"); strings.Contains(shown, ".go:") {
 					t.Errorf("a course that withholds lines shows %s", shown)
 				}
 				return

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/recording"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -72,7 +72,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			}
 
 			// If an instructor hides source lines from students, the report's timeline must not mention any .go file.
-			for _, step := range redact.Lines(report.FixFirst(res)).Failure.Steps {
+			for _, step := range view.WithoutLines(report.FixFirst(res)).Failure.Steps {
 				if strings.Contains(fmt.Sprintf("%+v", step), ".go:") {
 					t.Errorf("a course that withholds lines shows %+v", step)
 				}

@@ -4,9 +4,10 @@ package acceptance
 
 import (
 	"regexp"
+	"slices"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader"
 )
 
 // The program's only bug is in its commit rule. Its Make and Start are called NewPeer and PutCommand.
@@ -34,7 +35,9 @@ func TestRestoreIsNotBlamedForALaterOverwrite(t *testing.T) {
 		run: "kvraft snapshots/recover", function: "StartKVServer", wantText: "initialize the state before you restore it",
 		files: fromProgram("constructor-overwrites-restore"),
 	}.check(t).Failure.Cause
-	if c.Lines[0].Text != "kv.data = map[string]entry{}" || diagnosis.IsFromHistory(c) {
+	// A line has a label only if the key's history lacks it. Such a cause comes before the history in the report.
+	hasLabel := slices.ContainsFunc(c.Lines, func(l grader.CauseLine) bool { return !l.Role.IsZero() })
+	if c.Lines[0].Text != "kv.data = map[string]entry{}" || !hasLabel {
 		t.Errorf("the report doesn't begin with the overwrite: %+v", c.Lines)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 )
@@ -132,7 +132,7 @@ func TestABrokenLawIsTheFirstWrongStep(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			failed := c.check(t)
-			if cause := failed.Failure.Cause; !diagnosis.BreaksLaw(cause) || !cause.IsProven() {
+			if cause := failed.Failure.Cause; !view.Summarize(cause).BreaksLaw || !cause.IsProven() {
 				t.Errorf("want a broken law, got %+v", cause)
 			}
 			checkText(t, briefReport(failed, "en"), c.want...)
@@ -153,7 +153,7 @@ func TestNoLawBlamesCodeForTheLayerBelow(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			if cause := c.check(t).Failure.Cause; cause != nil && (diagnosis.BreaksLaw(cause) || cause.Rule == "result-missed") {
+			if cause := c.check(t).Failure.Cause; cause != nil && (view.Summarize(cause).BreaksLaw || cause.Rule == "result-missed") {
 				t.Errorf("got the cause %+v", cause)
 			}
 		})
@@ -204,7 +204,7 @@ func checkNoLawBroken(t *testing.T, p *grader.Program, result grader.TestResult)
 			Time: result.Runs[0].Virtual, History: []check.Operation{{}},
 		}}
 		findCauses(t, p, result)
-		if f := result.Failure; diagnosis.BreaksLaw(f.Cause) || f.Unread != nil {
+		if f := result.Failure; view.Summarize(f.Cause).BreaksLaw || f.Unread != nil {
 			t.Errorf("%s/%s: got the cause %+v and the notes %v", result.Part, result.Name, f.Cause, f.Unread)
 		}
 	}

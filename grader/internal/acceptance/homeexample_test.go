@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -35,9 +35,9 @@ func TestHomeExample(t *testing.T) {
 		t.Fatal("the test passes, expected a failure")
 	}
 
-	now := opening.Of(test.Failure)
-	isMistake := func(l opening.Line) bool { return strings.Contains(l.Text, "votes >= len(rf.peers)/2") }
-	if !now.Proven || !slices.ContainsFunc(opening.Lines(now.Code), isMistake) {
+	now := view.OpeningOf(test.Failure)
+	isMistake := func(l view.Line) bool { return strings.Contains(l.Text, "votes >= len(rf.peers)/2") }
+	if !now.Proven || !slices.ContainsFunc(view.Lines(now.Code), isMistake) {
 		t.Fatalf("the explanation doesn't quote the mistake: %+v", now)
 	}
 	if *update {
@@ -48,7 +48,7 @@ func TestHomeExample(t *testing.T) {
 	}
 }
 
-func recordedOpening(t *testing.T) opening.Opening {
+func recordedOpening(t *testing.T) view.Opening {
 	t.Helper()
 	f, err := os.Open(homeExample)
 	if err != nil {
@@ -60,7 +60,7 @@ func recordedOpening(t *testing.T) opening.Opening {
 		t.Fatal(err)
 	}
 	var run struct {
-		Failure struct{ Opening opening.Opening }
+		Failure struct{ Opening view.Opening }
 	}
 	if err := json.NewDecoder(z).Decode(&run); err != nil {
 		t.Fatal(err)
@@ -69,7 +69,7 @@ func recordedOpening(t *testing.T) opening.Opening {
 }
 
 // withoutNumbers returns the texts that the page shows. Another release of Go gives a run other times and servers.
-func withoutNumbers(t *testing.T, o opening.Opening) string {
+func withoutNumbers(t *testing.T, o view.Opening) string {
 	t.Helper()
 	data, err := json.Marshal([]any{o.Message, o.Cause.What, o.Code, o.Property})
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -265,7 +265,7 @@ func checkHistory(t *testing.T, result *grader.TestResult, rule string) {
 		}
 	}
 
-	if text := briefReport(redact.Lines(result), "en"); strings.Contains(text, ".go:") {
+	if text := briefReport(view.WithoutLines(result), "en"); strings.Contains(text, ".go:") {
 		t.Errorf("the report shows a source line although the course hides them:\n%s", text)
 	}
 }

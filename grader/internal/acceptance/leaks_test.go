@@ -9,7 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/view"
 )
 
 // causeOfRule returns the first cause of advice that has the given rule, or nil.
@@ -68,7 +68,7 @@ func TestAdviceNamesOnlyTheGoroutinesThatLeak(t *testing.T) {
 			findCauses(t, p, tests...)
 			findCauses(t, p, tests...) // a second search adds nothing
 
-			cause, items := causeOfRule(tests, explain.LeakRule), advice.Items(res)
+			cause, items := causeOfRule(tests, explain.LeakRule), view.AdviceItems(res)
 			if c.line == "" {
 				if len(items) > 0 {
 					t.Errorf("want no advice, got %v", items)

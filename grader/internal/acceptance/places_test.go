@@ -15,9 +15,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
-	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -81,7 +80,7 @@ type placeChecker struct {
 	t       *testing.T
 	program *grader.Program
 	test    *script.Test
-	tracers map[tracer.Layer]*tracer.Tracer // made on demand, because adding probes is slow
+	tracer  *recording.NodeTracer
 }
 
 func newPlaceChecker(t *testing.T, p *grader.Program, result *grader.TestResult) *placeChecker {
@@ -89,33 +88,15 @@ func newPlaceChecker(t *testing.T, p *grader.Program, result *grader.TestResult)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &placeChecker{t: t, program: p, test: test, tracers: map[tracer.Layer]*tracer.Tracer{}}
+	tracer := recording.NewNodeTracer(p)
+	t.Cleanup(tracer.Close)
+	return &placeChecker{t: t, program: p, test: test, tracer: tracer}
 }
 
 // trace returns the execution trace of one node up to a time. It includes the statements of the given file.
 func (c *placeChecker) trace(run *grader.RunResult, file string, node int, until sim.Time) (rawTrace, error) {
-	layer := tracer.Service
-	if slices.ContainsFunc(c.program.Sources(), func(f submission.SourceFile) bool {
-		return f.Path == file && tracer.IsRaft(f)
-	}) {
-		layer = tracer.Raft
-	}
-	if c.tracers[layer] == nil {
-		made, err := tracer.New(c.t.Context(), c.program, layer)
-		if err != nil {
-			c.t.Fatal(err)
-		}
-		c.t.Cleanup(made.Close)
-		c.tracers[layer] = made
-	}
-
-	const limit = 20_000_000 // more than any search may spend on all nodes together
-	extent := tracer.Extent{Until: until, Limit: limit, Only: []int{node}, Stop: true}
-	trace := c.tracers[layer].Repeat(c.t.Context(), c.test, run, extent)
-	if trace == nil {
-		return rawTrace{}, errors.New("tracing changes the run")
-	}
-	return rawTrace{trace}, nil
+	trace, err := c.tracer.Trace(c.t.Context(), c.test, run, file, node, until)
+	return rawTrace{trace}, err
 }
 
 // checkPlace returns an error unless the statement at p did what its verb says.

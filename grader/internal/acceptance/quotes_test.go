@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -89,10 +89,10 @@ func quotedLines(c *grader.Cause) (lines []grader.SourceLine) {
 	for _, l := range c.Lines {
 		lines = append(lines, grader.SourceLine{File: l.File, Line: l.Line, Function: l.Function, Text: l.Text})
 	}
-	shown := opening.Lines(opening.Code(&grader.Failure{Explanation: grader.Explanation{Cause: c}}, true))
+	shown := view.Lines(view.Code(&grader.Failure{Explanation: grader.Explanation{Cause: c}}, true))
 	for _, p := range c.Paths {
 		for _, l := range p.Lines {
-			if !l.IsDetail && slices.ContainsFunc(shown, func(other opening.Line) bool { return other.Place() == l.Place() }) {
+			if !l.IsDetail && slices.ContainsFunc(shown, func(other view.Line) bool { return other.Place() == l.Place() }) {
 				lines = append(lines, l)
 			}
 		}
@@ -103,7 +103,7 @@ func quotedLines(c *grader.Cause) (lines []grader.SourceLine) {
 // historyLines returns the lines that the short form of a key's history quotes. h may be nil.
 func historyLines(h *grader.KeyHistory) (lines []grader.SourceLine) {
 	for i, row := range cmp.Or(h, new(grader.KeyHistory)).Rows {
-		for _, l := range opening.RowCode(h, i).Lines {
+		for _, l := range view.RowCode(h, i).Lines {
 			if !row.Minor {
 				lines = append(lines, grader.SourceLine{File: l.File, Line: l.Line, Text: strings.TrimSpace(l.Text)})
 			}
@@ -136,7 +136,7 @@ func checkPaths(t *testing.T, c *grader.Cause) {
 			}
 		}
 	}
-	if n := len(opening.Lines(opening.Code(&grader.Failure{Explanation: grader.Explanation{Cause: c}}, false))); n > opening.MaxQuoted {
+	if n := len(view.Lines(view.Code(&grader.Failure{Explanation: grader.Explanation{Cause: c}}, false))); n > view.MaxQuoted {
 		t.Errorf("a report quotes %d lines", n)
 	}
 	if c.Lines == nil { // the program's variables weren't recognized

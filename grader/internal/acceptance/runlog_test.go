@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -30,7 +30,7 @@ func TestLogAgreesWithTheRun(t *testing.T) {
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files()}.mustBuild(t)
 			part, test, _ := strings.Cut(logTests[f.lab], "/")
 			out := recordRun(t, p, grader.Run{Part: part, Test: test, Seed: 1})
-			log, err := runlog.New(t.Context(), p, out.TestResult(), &out.Run, runlog.Options{Verbose: true})
+			log, err := recording.NewLog(t.Context(), p, out.TestResult(), &out.Run, recording.LogOptions{Verbose: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -45,7 +45,7 @@ func TestLogAgreesWithTheRun(t *testing.T) {
 }
 
 // checkLogEvents checks that the rows are in order, and that a verbose log has each message and each crash.
-func checkLogEvents(t *testing.T, log *runlog.Log, trace *sim.Trace) {
+func checkLogEvents(t *testing.T, log *recording.Log, trace *sim.Trace) {
 	missing := map[string]int{}
 	for _, r := range trace.Records {
 		switch r.Kind {
@@ -60,12 +60,12 @@ func checkLogEvents(t *testing.T, log *runlog.Log, trace *sim.Trace) {
 		if i > 0 && row.Time < log.Rows[i-1].Time {
 			t.Fatalf("row %d, %q, is earlier than the row before it", i, row.Text)
 		}
-		if row.Kind == runlog.Note && i < len(log.Rows)-1 {
+		if row.Kind == recording.NoteRow && i < len(log.Rows)-1 {
 			t.Errorf("the log is incomplete: %s", row.Text)
 		}
 		word, _, _ := strings.Cut(row.Text.En, " ")
 		isRecord := word == "→" || word == "crashes"
-		if isRecord && row.Kind != runlog.Output {
+		if isRecord && row.Kind != recording.OutputRow {
 			missing[fmt.Sprint(row.Time, row.Node, word)]--
 		}
 	}
@@ -82,10 +82,10 @@ var (
 )
 
 // checkLogTerms checks that the last change of a server's term agrees with each term that the test learns from it.
-func checkLogTerms(t *testing.T, log *runlog.Log) {
+func checkLogTerms(t *testing.T, log *recording.Log) {
 	terms := map[int]string{}
 	for _, row := range log.Rows {
-		isChange := row.Kind == runlog.Change || row.Kind == runlog.Leader
+		isChange := row.Kind == recording.ChangeRow || row.Kind == recording.LeaderRow
 		if m := termChange.FindStringSubmatch(row.Text.En); m != nil && isChange {
 			terms[row.Node] = m[1]
 		}
@@ -96,7 +96,7 @@ func checkLogTerms(t *testing.T, log *runlog.Log) {
 }
 
 // checkLogLines checks that the line of a change names a field of the row, or else calls a setter.
-func checkLogLines(t *testing.T, log *runlog.Log, p *grader.Program) {
+func checkLogLines(t *testing.T, log *recording.Log, p *grader.Program) {
 	lines := map[string][]string{}
 	for _, f := range p.Sources() {
 		lines[f.Path] = strings.Split(string(f.Data), "\n")
@@ -104,7 +104,7 @@ func checkLogLines(t *testing.T, log *runlog.Log, p *grader.Program) {
 
 	field, call := regexp.MustCompile(`\.(\w+)`), regexp.MustCompile(`\.\w+\(`)
 	for _, row := range log.Rows {
-		if row.Kind != runlog.Change {
+		if row.Kind != recording.ChangeRow {
 			continue
 		}
 		for _, n := range row.Lines {

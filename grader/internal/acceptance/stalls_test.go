@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/debug"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/recording"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -82,7 +82,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			var shown, withheld strings.Builder
 			report.New(&shown, report.Options{Hints: 1}).Brief(failed)
 			checkText(t, shown.String(), c.want...)
-			report.New(&withheld, report.Options{}).Brief(redact.Lines(failed))
+			report.New(&withheld, report.Options{}).Brief(view.WithoutLines(failed))
 			checkText(t, withheld.String(), `!\.go:`)
 		})
 	}

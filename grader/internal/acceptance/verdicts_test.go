@@ -16,7 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
@@ -400,8 +400,8 @@ func (f fixture) checkWrongStep(t *testing.T, found *grader.TestResult) {
 		if f.base == nil {
 			t.Fatalf("the fixture needs a base, so that this wrong step can be checked: %s", row.Mark)
 		}
-		lines := opening.RowCode(found.Failure.KeyHistory, i).Lines
-		if !slices.ContainsFunc(lines, func(l opening.Line) bool { return f.isNearBug(t, l.File, l.Line) }) {
+		lines := view.RowCode(found.Failure.KeyHistory, i).Lines
+		if !slices.ContainsFunc(lines, func(l view.Line) bool { return f.isNearBug(t, l.File, l.Line) }) {
 			t.Errorf("the history calls correct code a wrong step. Fix package keyhistory: %s\n%+v", row.Mark, lines)
 		}
 	}

@@ -3,7 +3,7 @@ package export
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/view"
 )
 
 // hasCustomAdvice reports whether the package's caller wrote or changed t.Advice. Such advice is shown as it is, because
@@ -13,14 +13,14 @@ func (t *Test) hasCustomAdvice() bool { return !slices.Equal(t.Advice, t.origina
 // selectAdvice returns the advice to show for each of s.Tests. Like the terminal's report, it mentions each kind of
 // mistake only once. Hidden tests get no advice here, and don't affect the advice for other tests.
 func (s *Sheet) selectAdvice() [][]string {
-	findings := make([]advice.Findings, len(s.Tests))
+	findings := make([]view.Advice, len(s.Tests))
 	for i, t := range s.Tests {
 		if !t.hasCustomAdvice() && !(t.Hidden && s.Secret) {
 			findings[i] = t.findings
 		}
 	}
 
-	lines := advice.Select(findings, s.Lang)
+	lines := view.SelectAdvice(findings, s.Lang)
 	for i, t := range s.Tests {
 		if t.hasCustomAdvice() && !(t.Hidden && s.Secret) {
 			lines[i] = t.Advice
@@ -41,6 +41,6 @@ func (s *Sheet) adviceItems() (items []string) {
 
 // writeAdvice writes the Markdown sections with the remarks that cost no points, if there are any.
 func (s *Sheet) writeAdvice(p *limitedPage) {
-	p.putList(advice.Heading().In(s.Lang), s.adviceItems())
+	p.putList(view.AdviceHeading().In(s.Lang), s.adviceItems())
 	p.putList(extraHeading.In(s.Lang), s.Further)
 }

@@ -9,7 +9,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/report"
 )
@@ -90,6 +90,6 @@ func (s *Sheet) feedbackPage() *feedbackPage {
 		})
 	}
 	page.Races = strings.Trim(s.formatRaces(), "\n")
-	page.Lists = []pageList{{advice.Heading().In(s.Lang), s.adviceItems()}, {extraHeading.In(s.Lang), s.Further}}
+	page.Lists = []pageList{{view.AdviceHeading().In(s.Lang), s.adviceItems()}, {extraHeading.In(s.Lang), s.Further}}
 	return page
 }

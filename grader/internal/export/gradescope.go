@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/view"
 )
 
 // ErrUngraded means that a submission was not graded, so there is no score to report. If no results file is written,
@@ -110,7 +110,7 @@ func (s *Sheet) gradescopeAdvice(t *Test, selected []string) []string {
 	case t.Hidden && s.Secret:
 		return t.Advice // Gradescope withholds the whole test
 	case t.sameMistakeAs != "" && !t.hasCustomAdvice():
-		return append(slices.Clip(selected), advice.SameMistake(t.sameMistakeAs).In(s.Lang))
+		return append(slices.Clip(selected), view.SameMistake(t.sameMistakeAs).In(s.Lang))
 	}
 	return selected
 }

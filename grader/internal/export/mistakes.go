@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -35,8 +35,8 @@ var panicKinds = []struct {
 }
 
 func topicOf(f *grader.Failure, lang string) Topic {
-	if id, title, hint := diagnosis.Summarize(f.Cause); id != "" {
-		return Topic{ID: id, Title: title.In(lang), Hint: hint.In(lang), Example: f.Cause.What.In(lang)}
+	if s := view.Summarize(f.Cause); s.ID != "" {
+		return Topic{ID: s.ID, Title: s.Title.In(lang), Hint: s.Hint.In(lang), Example: f.Cause.What.In(lang)}
 	}
 	for _, kind := range panicKinds {
 		if f.Property == string(check.NoPanic) && strings.Contains(f.Found.En, kind.message) {

@@ -10,10 +10,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/advice"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
-	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/check"
@@ -171,7 +168,7 @@ type Test struct {
 	result *grader.TestResult // nil unless TestOf made the Test
 
 	// TestOf sets the next three fields. They let a report mention a mistake once for all its tests.
-	findings       advice.Findings
+	findings       view.Advice
 	sameMistakeAs  string   // see grader.TestResult.SameMistakeAs
 	originalAdvice []string // a copy of Advice, to notice a caller's changes
 }
@@ -246,7 +243,7 @@ func (s *Sheet) failures() (problems []failureGroup) {
 	for i := range s.Tests {
 		switch t := &s.Tests[i]; {
 		case t.Story == "" || (t.Hidden && s.Secret):
-		case t.result != nil && ranking.HasFailure(*t.result):
+		case t.result != nil && view.HasFailure(*t.result):
 			results = append(results, *t.result)
 			byID[t.result.Part+"/"+t.result.Name] = t
 		default:
@@ -255,12 +252,12 @@ func (s *Sheet) failures() (problems []failureGroup) {
 	}
 
 	res := &grader.Result{Parts: []grader.PartResult{{Tests: results}}}
-	for _, listed := range ranking.Problems(res) {
+	for _, listed := range view.Problems(res) {
 		if listed.Example == nil {
 			continue // data races have their own section
 		}
-		title := opening.Title(listed.Example.Failure)
-		if listed.Kind == ranking.Unwritten {
+		title := view.Title(listed.Example.Failure)
+		if listed.Kind == view.KindUnwritten {
 			title = listed.Note
 		}
 		p := failureGroup{summary: truncate(safeLine(title.In(s.Lang)), maxSummary)}
@@ -351,7 +348,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	}
 	x.Advice = report.Advice(t, o.Lang)
 	x.originalAdvice = slices.Clone(x.Advice)
-	x.findings = advice.Find(t)
+	x.findings = view.FindAdvice(t)
 	x.sameMistakeAs = t.SameMistakeAs
 	x.Races = t.Races
 	if t.BuildError != nil {
@@ -364,7 +361,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	}
 
 	x.Kind = f.Kind
-	property := wording.Property(f)
+	property := view.PropertyWithSection(f)
 	x.Property = property.In("en")
 	x.LocalProperty = property.In(o.Lang)
 	x.Message = f.Message.In(o.Lang)
@@ -389,7 +386,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	x.File, x.Line = parsePosition(report.Place(f))
 	if c := f.Cause; c != nil && !c.What.IsZero() {
 		x.WrongStep = i18n.Sprintf("%v: %v", "%v：%v", c.Title, c.What).In(o.Lang)
-		if missing := opening.Missing(c); !missing.IsZero() {
+		if missing := view.Missing(c); !missing.IsZero() {
 			x.WrongStep += i18n.Sprintf(" %v", "%v", missing).In(o.Lang)
 		}
 	}

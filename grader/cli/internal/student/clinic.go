@@ -18,7 +18,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/learn/casestudy"
 	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
@@ -231,7 +231,7 @@ func (c *Commands) gradeCase(
 	}
 	res, err := grader.Grade(ctx, program, spec, clinicOptions(run))
 	if err == nil {
-		err = advice.UngradedError(res)
+		err = view.UngradedError(res)
 	}
 	if err != nil {
 		program.Close()

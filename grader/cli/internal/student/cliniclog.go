@@ -10,7 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/learn/casestudy"
 	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
@@ -46,7 +46,7 @@ func (c *Commands) showRepairLog(
 		return c.copyOutput(ctx, f.stdout, p, t, run)
 	}
 
-	log, err := runlog.New(ctx, p, t, run, runlog.Options{})
+	log, err := recording.NewLog(ctx, p, t, run, recording.LogOptions{})
 	if err == nil {
 		repair.KeepLinesOf(log, file, file)
 		fmt.Fprintln(c.Stderr)

@@ -17,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/courselabs"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
@@ -163,17 +163,17 @@ func (g *grading) sheetOfError(err error, lab *grader.Lab, o report.Options) *ex
 // unlistedBuildError returns the build error in res if no visible test has it, because the tests that need the broken
 // package are hidden or have full marks. The error itself is no secret.
 func (g *grading) unlistedBuildError(res *grader.Result) *submission.Error {
-	if g.course == nil || advice.BuildError(res) == nil {
+	if g.course == nil || view.BuildError(res) == nil {
 		return nil
 	}
-	if shown, _ := g.visibleResult(res); advice.BuildError(shown) != nil {
+	if shown, _ := g.visibleResult(res); view.BuildError(shown) != nil {
 		return nil
 	}
 
 	course := *g.course
 	course.Feedback.Hidden, course.Tests.FullMarks = nil, nil
 	counted, _ := course.Apply(g.lab, res, time.Now()) // still without the dropped tests
-	return advice.BuildError(counted)
+	return view.BuildError(counted)
 }
 
 // hiddenTestsLine returns the note on the tests that a course file hides, or "" if there are none.

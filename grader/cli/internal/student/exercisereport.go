@@ -17,7 +17,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
@@ -243,7 +243,7 @@ func (r *exerciseReport) writeFailure(w io.Writer) {
 	out := report.New(w, r.options)
 	if v.Cause != nil {
 		r.writeText(w, session.Printable(v.Cause.What.In(c.Lang)))
-		if missing := opening.Missing(v.Cause); !missing.IsZero() {
+		if missing := view.Missing(v.Cause); !missing.IsZero() {
 			r.writeText(w, session.Printable(missing.In(c.Lang)))
 		}
 		for _, l := range v.Cause.Lines {

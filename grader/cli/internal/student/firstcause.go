@@ -13,7 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/check"
 )
 
@@ -151,5 +151,5 @@ func copyFailure(failed *grader.TestResult) *grader.TestResult {
 // findCauseLines fills in the cause of a failed test. It reports whether it found lines of code.
 func findCauseLines(ctx context.Context, p *grader.Program, t *grader.TestResult) bool {
 	err := explain.Failures(ctx, p, explain.Alone(t), explain.Options{Causes: true})
-	return err == nil && opening.Leads(t.Failure) != nil
+	return err == nil && view.Leads(t.Failure) != nil
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -200,7 +200,7 @@ func (c *Commands) writeArtifacts(
 		}
 	}
 	if c.JSON {
-		c.printResultJSON(res, cmp.Or(advice.BuildError(res), unlisted))
+		c.printResultJSON(res, cmp.Or(view.BuildError(res), unlisted))
 	}
 	if f.html != "" {
 		return c.writeFailureHTML(ctx, program, res, f.show, f.html)
@@ -229,7 +229,7 @@ func exitStatus(res *grader.Result) error {
 	case grader.Passed:
 		return nil
 	case grader.Failed:
-		if advice.BuildError(res) != nil {
+		if view.BuildError(res) != nil {
 			return session.ExitWith(session.ExitBuild)
 		}
 		return session.ExitWith(session.ExitFailed)

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/gotest"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
@@ -155,7 +155,7 @@ func (g *grading) options(run *report.LiveProgress) grader.Options {
 		}
 		if p.Failed != nil && g.hidesLines() {
 			// This also copies the failure, to which the search for causes adds lines later.
-			p.Failed = redact.Lines(p.Failed)
+			p.Failed = view.WithoutLines(p.Failed)
 		}
 		run.Progress(p)
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/race"
+	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -68,7 +68,7 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 
 	run := c.StartQuietly()
 	defer run.Stop()
-	res, err := race.Run(ctx, g.lab, g.source, spec, g.options(run))
+	res, err := explain.FindRaces(ctx, g.lab, g.source, spec, g.options(run))
 	run.Stop()
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -94,7 +94,7 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 }
 
 // summarizeRaces returns the last line of grade race.
-func (c *Commands) summarizeRaces(res *race.Result, g *grading) string {
+func (c *Commands) summarizeRaces(res *explain.RaceResult, g *grading) string {
 	switch {
 	case len(res.Races) > 0:
 		return c.Tr("Data races: %d", "数据竞争：%d 处", len(res.Variables))
@@ -110,7 +110,7 @@ func (c *Commands) summarizeRaces(res *race.Result, g *grading) string {
 }
 
 // printRaces prints the result of grade race. If full is set, it includes the stacks of each race.
-func (c *Commands) printRaces(res *race.Result, g *grading, full, interrupted bool) {
+func (c *Commands) printRaces(res *explain.RaceResult, g *grading, full, interrupted bool) {
 	end := report.Ending{Summary: c.summarizeRaces(res, g)}
 	if interrupted {
 		end.Summary = c.Tr("Interrupted, so this covers only the finished runs. %s",

@@ -20,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/advice"
-	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/shell"
@@ -376,7 +376,7 @@ type replayOutcome struct {
 	program     *grader.Program
 	test        *grader.TestResult
 	failure     *grader.Reproducer // reproduces the run; empty if a test was selected by name and passed
-	logOptions  runlog.Options
+	logOptions  recording.LogOptions
 	fromFile    bool // the run was saved, and not selected by name
 	savedServer bool // program came from the saved file, and not from a folder
 
@@ -410,9 +410,9 @@ func (p *replayOutcome) conclusion() i18n.Text {
 			"%d 次运行通过。脚本依赖精确的时序，改动代码后它可能错过错误。请再查找一次：%s", runs, p.searchCommand)
 	case p.fromFile && runs > 1:
 		return i18n.Sprintf("%v A rare bug can still be there. To search longer, use --seeds %d.",
-			"%v罕见的错误可能仍然存在。要继续查找，请使用 --seeds %d。", advice.PassedRuns(runs), min(10*runs, maxSeeds))
+			"%v罕见的错误可能仍然存在。要继续查找，请使用 --seeds %d。", view.PassedRuns(runs), min(10*runs, maxSeeds))
 	}
-	return advice.PassedRuns(runs)
+	return view.PassedRuns(runs)
 }
 
 // reportReplay prints the outcome of a repeated run. With --shrink, it also reduces a failure to a short script.

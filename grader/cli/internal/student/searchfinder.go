@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/redact"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 )
@@ -239,7 +239,7 @@ func (fd *finder) details() explain.Options {
 // visible returns t without the source lines that the course file hides.
 func (fd *finder) visible(t *grader.TestResult) *grader.TestResult {
 	if fd.g.hidesLines() {
-		return redact.Lines(t)
+		return view.WithoutLines(t)
 	}
 	return t
 }

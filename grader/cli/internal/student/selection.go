@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -100,10 +100,10 @@ func errSelectsSaved(selection, file string) error {
 func (g *grading) inspectableTests(res *grader.Result) (*grader.Result, error) {
 	unlisted := g.unlistedBuildError(res)
 	res, _ = g.visibleResult(res)
-	if err := advice.UngradedError(res); err != nil && report.FixFirst(res) == nil {
+	if err := view.UngradedError(res); err != nil && report.FixFirst(res) == nil {
 		return nil, session.NoVerdict(err)
 	}
-	if err := cmp.Or(advice.BuildError(res), unlisted); err != nil && report.FixFirst(res) == nil {
+	if err := cmp.Or(view.BuildError(res), unlisted); err != nil && report.FixFirst(res) == nil {
 		return nil, session.NoVerdict(err) // a passing run would suggest that nothing is wrong
 	}
 	if res.Status == grader.NotGraded {

@@ -20,7 +20,6 @@ import (
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/recording"
-	"github.com/raftlab/raftlab/grader/explain/runlog"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -76,13 +75,13 @@ func runToInspect(res *grader.Result) (*grader.TestResult, *grader.RunResult) {
 }
 
 // logOptions returns the options for the log of a run, whose report has the options `show`.
-func (g *grading) logOptions(show report.Options) runlog.Options {
-	return runlog.Options{Verbose: show.Verbose, HideLines: g.hidesLines()}
+func (g *grading) logOptions(show report.Options) recording.LogOptions {
+	return recording.LogOptions{Verbose: show.Verbose, HideLines: g.hidesLines()}
 }
 
 // showOutput writes the log or the output of the run that runToInspect chooses.
 func (c *Commands) showOutput(
-	ctx context.Context, f *printsFlag, p *grader.Program, res *grader.Result, o runlog.Options,
+	ctx context.Context, f *printsFlag, p *grader.Program, res *grader.Result, o recording.LogOptions,
 ) error {
 	t, run := runToInspect(res)
 	if run == nil {
@@ -95,7 +94,7 @@ func (c *Commands) showOutput(
 	// The student has asked for the log, so nothing may push its end off the screen, or write over a pager.
 	c.WriteEnding()
 	fmt.Fprintln(c.Stderr)
-	log, err := runlog.New(ctx, p, t, run, o)
+	log, err := recording.NewLog(ctx, p, t, run, o)
 	if err == nil {
 		err = c.Report(f.stdout, report.Options{}).Log(log)
 	}

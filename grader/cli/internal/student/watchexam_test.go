@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/screen"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
@@ -72,9 +72,9 @@ func TestMovesThatDontFitFollowTheHeadline(t *testing.T) {
 
 func TestShortenedQuoteKeepsTheMistake(t *testing.T) {
 	for mistake := range 8 {
-		var lines []opening.Line
+		var lines []view.Line
 		for i := range 8 {
-			lines = append(lines, opening.Line{
+			lines = append(lines, view.Line{
 				File: "raft/election.go", Line: 10 + i, Function: "RequestVote", Text: "rf.persist()",
 				Note: i18n.Verbatim(strings.Repeat("x=1, ", 20)),
 			})

@@ -9,7 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/opening"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
@@ -58,7 +58,7 @@ func (s *examWatch) writeFailure(b *strings.Builder, r *exerciseReport, t *grade
 }
 
 // writeOwnFunction quotes the lines of the learner's function. If none are known, it lists the exam's functions.
-func (s *examWatch) writeOwnFunction(b *strings.Builder, r *exerciseReport, lines []opening.Line) {
+func (s *examWatch) writeOwnFunction(b *strings.Builder, r *exerciseReport, lines []view.Line) {
 	if len(lines) == 0 {
 		copied, _ := s.after.Rewrite.Read(s.g.source.Dir) // the build has read them
 		r.writeText(b, s.c.Tr("Look at your code in:", "请检查这些函数里你的代码：")+s.listMethods(copied, s.after.Rewrite.Methods))
@@ -71,13 +71,13 @@ func (s *examWatch) writeOwnFunction(b *strings.Builder, r *exerciseReport, line
 
 // fitQuote formats the lines of one function. While that takes more than `rows` rows, it drops the line that is furthest
 // from the focus.
-func fitQuote(lines []opening.Line, rows int, o report.Options) string {
-	main := lines[max(0, slices.IndexFunc(lines, func(l opening.Line) bool { return l.IsFocus }))]
+func fitQuote(lines []view.Line, rows int, o report.Options) string {
+	main := lines[max(0, slices.IndexFunc(lines, func(l view.Line) bool { return l.IsFocus }))]
 	for {
 		var b strings.Builder
 		out := report.New(&b, o)
 		b.WriteString("\n")
-		heading := lines[max(0, slices.IndexFunc(lines, func(l opening.Line) bool { return l.IsPlace }))]
+		heading := lines[max(0, slices.IndexFunc(lines, func(l view.Line) bool { return l.IsPlace }))]
 		out.Text("", heading.Where().In(o.Lang))
 		for _, l := range lines {
 			mark := " "

@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/screen"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/ranking"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/progress"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/lab/script"
@@ -150,7 +150,7 @@ func (s *labWatch) formatReport(order reportOrder) string {
 	case showsRetry || s.hasWholeResult():
 		if showsRetry {
 			// A summary replaces the points of the retried tests, which the student could mistake for the full grade.
-			failing := len(ranking.FailingTests(s.last.res))
+			failing := len(view.FailingTests(s.last.res))
 			end.Summary = s.c.Tr("Tests that still fail: %d", "仍然失败的测试：%d 项", failing)
 		}
 		if order == fromTop {

@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/screen"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/report"
 )
@@ -80,7 +80,7 @@ func (s *watchSession) logPage(ctx context.Context, t *grader.TestResult, run *g
 	if err != nil {
 		return nil, err
 	}
-	log, err := runlog.New(ctx, program, t, run, s.g.logOptions(s.f.show))
+	log, err := recording.NewLog(ctx, program, t, run, s.g.logOptions(s.f.show))
 	if err != nil {
 		return nil, err
 	}

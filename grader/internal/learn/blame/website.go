@@ -9,7 +9,6 @@ import (
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 )
 
 // This file tells the website which exercise a learner should fix. An exercise is a gap in the source code that the
@@ -91,7 +90,7 @@ func (f Folder) linesIn(step int, failure *grader.Failure) []Line {
 	for _, l := range linesOf(failure) {
 		seen := slices.ContainsFunc(lines, func(other Line) bool { return other.Line == l.Line })
 		if !seen && f.exerciseAt(l.File, l.Line) == step {
-			if len(lines) == 0 && l.Role == diagnosis.CallerRole {
+			if len(lines) == 0 && l.Role == grader.CallerRole {
 				// The label "called from here" refers to the previous line in the list. No previous line is
 				// highlighted here, so drop the label.
 				l = Line{File: l.File, Line: l.Line}

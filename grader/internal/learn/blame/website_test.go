@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -41,7 +40,7 @@ func causeAt(t *testing.T, lines []int) (failure *grader.Failure) {
 func TestCallerHasARoleOnlyAfterAnotherLine(t *testing.T) {
 	f := folder("x\ny,,")
 	failure := causeAt(t, []int{20, 2, 3})
-	for i, role := range []i18n.Text{i18n.Verbatim("stops here"), diagnosis.CallerRole, diagnosis.CallerRole} {
+	for i, role := range []i18n.Text{i18n.Verbatim("stops here"), grader.CallerRole, grader.CallerRole} {
 		failure.Cause.Lines[i].Role = role
 	}
 	lines := f.linesIn(1, failure)

@@ -21,8 +21,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/opening"
 	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -40,8 +40,8 @@ type Study struct {
 	// Answer is the index of the first forbidden event.
 	Answer int `json:"answer"`
 	// Ran has the lines of the learner's function that ran in that event. Code has the same lines, arranged for a page.
-	Ran  grader.Path     `json:"ran"`
-	Code []opening.Quote `json:"code"`
+	Ran  grader.Path  `json:"ran"`
+	Code []view.Quote `json:"code"`
 	// Hints lists the hints for the repair, which may contain Markdown. The case's fixes follow them as the last hint.
 	Hints []i18n.Text `json:"hints"`
 }
@@ -114,7 +114,7 @@ func Of(ctx context.Context, c *clinic.Case, rec *recording.Recording) (*Study, 
 	if err != nil {
 		return nil, err
 	}
-	s.Code = opening.Of(s.Failure()).Code
+	s.Code = view.OpeningOf(s.Failure()).Code
 	s.Hints, err = hints(c)
 	return s, err
 }

@@ -8,9 +8,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/opening"
-	"github.com/raftlab/raftlab/grader/explain/runlog"
+	"github.com/raftlab/raftlab/grader/explain/recording"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -22,9 +21,9 @@ type Brief struct {
 	// Sentence tells what happened.
 	Sentence i18n.Text `json:"sentence"`
 	// Lines has the lines of one of the exam's functions that led to the failure, if they are known.
-	Lines []opening.Line `json:"lines,omitempty"`
+	Lines []view.Line `json:"lines,omitempty"`
 	// Details is the whole failure, without the code that the learner hasn't met.
-	Details *opening.Failure `json:"details"`
+	Details *view.Failure `json:"details"`
 	// CanRepeat is the result of [CanRepeat].
 	CanRepeat bool `json:"canRepeat"`
 }
@@ -38,7 +37,7 @@ const laterFile = "later.go"
 // Summarize explains the failed test of an exam that asks for the given functions.
 func Summarize(t *grader.TestResult, functions []string) Brief {
 	f := quotingOnly(t.Failure, func(file string) bool { return path.Base(file) != laterFile })
-	b := Brief{Rule: ruleOf(t), Sentence: f.Message, Details: opening.ForPage(f), CanRepeat: CanRepeat(t)}
+	b := Brief{Rule: ruleOf(t), Sentence: f.Message, Details: view.ForPage(f), CanRepeat: CanRepeat(t)}
 	if c := f.Cause; c != nil && !c.What.IsZero() && (c.IsProven() || c.Is(grader.CauseStall)) {
 		b.Sentence = c.What // the quoted lines belong to this sentence
 	}
@@ -51,22 +50,22 @@ func Summarize(t *grader.TestResult, functions []string) Brief {
 
 func ruleOf(t *grader.TestResult) i18n.Text {
 	f := t.Failure
-	id, mistake, _ := diagnosis.Summarize(f.Cause)
+	mistake := view.Summarize(f.Cause)
 	switch {
 	case f.Property == check.RaceFreedom:
 		return i18n.New("The server has a data race", "服务器存在数据竞争")
 	case IsScript(t):
 		return i18n.Sprintf("The server breaks this rule: %v", "服务器违反了这条规则：%v", t.Title)
-	case id != "" && (f.Cause.IsProven() || f.Cause.Kind == grader.CauseHarmless):
-		return mistake
+	case mistake.ID != "" && (f.Cause.IsProven() || f.Cause.Kind == grader.CauseHarmless):
+		return mistake.Title
 	}
 	return i18n.Sprintf("The server fails the test %s/%s: %v", "服务器没有通过测试 %s/%s：%v", t.Part, t.Name, t.Title)
 }
 
 // linesIn returns the quoted lines of one of the functions. It prefers the function with the focus, and keeps
 // the lines that lead up to that line.
-func linesIn(quotes []opening.Quote, functions []string) []opening.Line {
-	own := slices.DeleteFunc(opening.Lines(quotes), func(l opening.Line) bool {
+func linesIn(quotes []view.Quote, functions []string) []view.Line {
+	own := slices.DeleteFunc(view.Lines(quotes), func(l view.Line) bool {
 		outer, _, _ := strings.Cut(l.Function, ".") // a closure has a name such as "replicate.func1"
 		return l.Text == "" || !slices.Contains(functions, outer)
 	})
@@ -74,18 +73,18 @@ func linesIn(quotes []opening.Quote, functions []string) []opening.Line {
 		return nil
 	}
 
-	main := own[max(0, slices.IndexFunc(own, func(l opening.Line) bool { return l.IsFocus }))]
-	var lines []opening.Line
-	for _, l := range slices.Concat([]opening.Line{main}, own) {
-		isListed := slices.ContainsFunc(lines, func(other opening.Line) bool { return other.Line == l.Line })
+	main := own[max(0, slices.IndexFunc(own, func(l view.Line) bool { return l.IsFocus }))]
+	var lines []view.Line
+	for _, l := range slices.Concat([]view.Line{main}, own) {
+		isListed := slices.ContainsFunc(lines, func(other view.Line) bool { return other.Line == l.Line })
 		if l.Function == main.Function && !isListed {
 			l.AlsoRan, l.BeginsPath = nil, false
 			lines = append(lines, l)
 		}
 	}
-	slices.SortFunc(lines, func(a, b opening.Line) int { return a.Line - b.Line })
+	slices.SortFunc(lines, func(a, b view.Line) int { return a.Line - b.Line })
 
-	at := slices.IndexFunc(lines, func(l opening.Line) bool { return l.Line == main.Line })
+	at := slices.IndexFunc(lines, func(l view.Line) bool { return l.Line == main.Line })
 	end := min(len(lines), max(at+1, maxBriefLines))
 	return lines[max(0, end-maxBriefLines):end]
 }
@@ -106,7 +105,7 @@ func PointingOnlyAt(whole *grader.Failure, file string) *grader.Failure {
 
 // KeepLinesOf removes from a log the source lines outside the learner's file, whose path is `file`, because the rest of
 // the server is hidden. The log then calls that file `name`.
-func KeepLinesOf(log *runlog.Log, file, name string) {
+func KeepLinesOf(log *recording.Log, file, name string) {
 	for i := range log.Rows {
 		row := &log.Rows[i]
 		if row.File == file {

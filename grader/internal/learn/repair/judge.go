@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
-	"github.com/raftlab/raftlab/grader/explain/advice"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -33,7 +33,7 @@ func (j judge) findMistake(ctx context.Context, lab *grader.Result) (_ *Verdict,
 			return nil, err
 		}
 	}
-	if err := advice.UngradedError(res); err != nil {
+	if err := view.UngradedError(res); err != nil {
 		return nil, err
 	}
 	if v, err := j.findBrokenRule(ctx, res); v != nil || err != nil {
