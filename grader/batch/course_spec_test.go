@@ -108,14 +108,14 @@ func TestWhatStudentsMaySee(t *testing.T) {
 		// The expected views at and after the deadline, as {lang, hints, hideTests, showSeeds}.
 		before, after view
 	}{
-		{head, view{"en", 1, true, true}, view{"en", 1, false, true}},
-		{"", view{"en", 1, true, true}, view{"en", 1, true, true}},
-		{head + "[feedback]\nlang = \"zh\"\nhints = 0", view{"zh", 0, true, true}, view{"zh", 0, false, true}},
-		{head + "[feedback]\nhide_seeds = true", view{"en", 1, true, false}, view{"en", 1, false, true}},
-		{"[feedback]\nhide_seeds = true", view{"en", 1, true, false}, view{"en", 1, true, false}},
-		{head + secret, view{"en", 1, true, false}, view{"en", 1, false, true}},
-		{head + secret + "feedback.hide_seeds = false", view{"en", 1, true, true}, view{"en", 1, false, true}},
-		{"due = 2026-10-01T00:00:00Z\n" + secret, view{"en", 1, true, false}, view{"en", 1, true, false}},
+		{head, visibility{"en", 1, true, true}, visibility{"en", 1, false, true}},
+		{"", visibility{"en", 1, true, true}, visibility{"en", 1, true, true}},
+		{head + "[feedback]\nlang = \"zh\"\nhints = 0", visibility{"zh", 0, true, true}, visibility{"zh", 0, false, true}},
+		{head + "[feedback]\nhide_seeds = true", visibility{"en", 1, true, false}, visibility{"en", 1, false, true}},
+		{"[feedback]\nhide_seeds = true", visibility{"en", 1, true, false}, visibility{"en", 1, true, false}},
+		{head + secret, visibility{"en", 1, true, false}, visibility{"en", 1, false, true}},
+		{head + secret + "feedback.hide_seeds = false", visibility{"en", 1, true, true}, visibility{"en", 1, false, true}},
+		{"due = 2026-10-01T00:00:00Z\n" + secret, visibility{"en", 1, true, false}, visibility{"en", 1, true, false}},
 	} {
 		c, err := ParseCourse("grade.toml", []byte(x.text))
 		if err != nil {

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/course/table"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }

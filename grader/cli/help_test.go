@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // flagRow matches a flag in a help text, with its value and the start of its description.

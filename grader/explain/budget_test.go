@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
+	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )

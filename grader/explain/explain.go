@@ -24,7 +24,7 @@ import (
 	"context"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/explain/view"
 )

@@ -7,13 +7,13 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
+	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
 	"github.com/raftlab/raftlab/grader/explain/recording"
-	"github.com/raftlab/raftlab/grader/explain/roles"
-	"github.com/raftlab/raftlab/grader/explain/timeline"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/exectrace"
+	"github.com/raftlab/raftlab/internal/roles"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs"
 )

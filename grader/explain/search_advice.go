@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
+	"github.com/raftlab/raftlab/grader/explain/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sim"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
+	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
 )
 
 // latentCost limits the work of FindLatentCauses, in the unit of causesCost. It keeps the search far from a batch's limit

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
+	"github.com/raftlab/raftlab/grader/explain/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 

@@ -4,10 +4,10 @@ package explain
 
 import (
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/grader/explain/keyhistory"
+	"github.com/raftlab/raftlab/grader/explain/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/internal/keyhistory"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 )

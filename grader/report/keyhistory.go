@@ -8,8 +8,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/view"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // writeKeyHistory writes the few rows of a history that matter most.

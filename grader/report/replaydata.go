@@ -10,10 +10,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/recording"
-	"github.com/raftlab/raftlab/grader/explain/shards"
 	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
+	"github.com/raftlab/raftlab/internal/shards"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/request"
 	"github.com/raftlab/raftlab/labs/kit/wire"

@@ -16,8 +16,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/recording"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // logCodeColumn is the column at which a row's source lines begin, unless its text is longer. They then fit into 80

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // describeUnmatched returns the line of [Tally] that names res.UnmatchedTests, or nil if there are none.

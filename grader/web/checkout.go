@@ -16,10 +16,10 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/view"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/courselabs"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/wording"
 	"github.com/raftlab/raftlab/labs"
 )
 

@@ -25,11 +25,15 @@ const go = (args, env = {}) =>
 go(['run', './wasm/toolchain', '-o', `${out}go`]);
 
 // The code that analyzes and prints a failure runs once for each report, so it is compiled without inlining. That saves
-// 400 kB of the download. Two of its packages see every event of a run, and keep the default: the last match wins.
-const grader = 'github.com/raftlab/raftlab/grader';
-const inlining = ['explain/...=-l', 'report=-l', 'explain/exectrace=', 'explain/timeline='].map(
-  (flags) => `-gcflags=${grader}/${flags}`,
-);
+// 400 kB of the download. Package timeline sees every event of a run, and keeps the default: the last match wins.
+const inlining = [
+  'grader/explain/...=-l',
+  'grader/report=-l',
+  'internal/roles=-l',
+  'internal/shards=-l',
+  'internal/wording=-l',
+  'grader/explain/internal/timeline=',
+].map((flags) => `-gcflags=github.com/raftlab/raftlab/${flags}`);
 go(['build', '-trimpath', '-ldflags=-s -w', ...inlining, '-o', `${out}grader.wasm`, './wasm/grader'], {
   GOOS: 'js',
   GOARCH: 'wasm',

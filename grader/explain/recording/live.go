@@ -7,10 +7,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/grader/explain/scan"
-	"github.com/raftlab/raftlab/grader/explain/timeline"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
+	"github.com/raftlab/raftlab/grader/explain/internal/scan"
+	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
+	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
+	"github.com/raftlab/raftlab/internal/exectrace"
 )
 
 // LoadWithProbes is like [grader.Load], but the program reports the statements that it executes to [exectrace.Code.Live].

@@ -9,10 +9,10 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/explain/activity"
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/grader/explain/place"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
+	"github.com/raftlab/raftlab/grader/explain/internal/activity"
+	"github.com/raftlab/raftlab/grader/explain/internal/place"
+	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 )

@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/timeline"
-	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // A repetition is the run to describe.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // maxJoinedWidth limits the text of joined changes, so that the row fits into 80 columns with its time and its lines.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/exectrace"
 )
 
 // A shard controller that iterates over a map gives the last shard to different groups, and a row omits that shard.

@@ -8,13 +8,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/grader/explain/timeline"
-	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // A message is a request or a reply. Most are never shown, so it is decoded on demand.

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // A network follows the links between the nodes. It gathers the changes that the test makes at one moment.

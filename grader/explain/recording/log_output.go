@@ -7,7 +7,7 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/explain/timeline"
+	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/limits"

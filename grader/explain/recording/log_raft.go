@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/grader/explain/place"
-	"github.com/raftlab/raftlab/grader/explain/roles"
-	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/grader/explain/internal/place"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/roles"
 	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // A variableChoice holds the variables that the log shows: Raft's core variables, or all that have a short value.

@@ -3,7 +3,7 @@ package recording
 import (
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/exectrace"
 )
 
 func TestALogSaysThatItKnowsNoVariable(t *testing.T) {

@@ -3,9 +3,9 @@ package recording
 import (
 	"context"
 
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/grader/explain/tracer"
+	"github.com/raftlab/raftlab/grader/explain/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 

@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
-	"github.com/raftlab/raftlab/grader/explain/timeline"
+	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sim"

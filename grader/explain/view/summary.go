@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/diagnosis"
+	"github.com/raftlab/raftlab/grader/explain/internal/diagnosis"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 

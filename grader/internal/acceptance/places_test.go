@@ -14,9 +14,9 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
 	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sim"
 )

@@ -17,7 +17,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 

@@ -279,7 +279,7 @@ func (c *claim) requireStateInHandler(reply *rpcMessage, what string, match func
 
 // ruleSources returns the concatenated source code of the packages that define diagnosis rules.
 func ruleSources(t *testing.T) (text string) {
-	for _, pkg := range []string{"explain/diagnosis", "../internal/protocol/observer"} {
+	for _, pkg := range []string{"explain/internal/diagnosis", "../internal/protocol/observer"} {
 		files, _ := filepath.Glob(pkg + "/*.go")
 		for _, file := range filter(files, func(name string) bool { return !strings.HasSuffix(name, "_test.go") }) {
 			data, err := os.ReadFile(file)

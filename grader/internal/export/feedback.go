@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/view"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 //go:embed feedback.html

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // maxMarkdown is the maximum size of one student's feedback, in bytes.

@@ -1,6 +1,6 @@
 <script lang="ts">
   // Quotes the student's code as the terminal does: numbered lines with their values, below the place of their
-  // function. Go chooses the lines (grader/explain/opening). Every page quotes code with this component.
+  // function. Go chooses the lines (grader/explain/view). Every page quotes code with this component.
   import type { OpeningLine, Quote } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import { reportMessages } from './reportMessages.ts';

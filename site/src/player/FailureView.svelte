@@ -1,6 +1,6 @@
 <script lang="ts">
   // A failure as every page shows it: its opening, and hints on request. Go chooses the opening
-  // (grader/explain/opening), and this component draws all of it. A page may add FailureEvidence as a child.
+  // (grader/explain/view), and this component draws all of it. A page may add FailureEvidence as a child.
   import { type Snippet, tick, untrack } from 'svelte';
   import type { Opening, Text } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';

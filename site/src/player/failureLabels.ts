@@ -1,4 +1,4 @@
-// This file puts the grader's explanation of a failure on the stage: its labels (grader/explain/opening), and the
+// This file puts the grader's explanation of a failure on the stage: its labels (grader/explain/view), and the
 // clients' operations that show the violation.
 import type { FailureLabel } from '../base/go.d.ts';
 import type { Lang } from '../base/lang.ts';

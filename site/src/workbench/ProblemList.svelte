@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Lists a grading's failures and warnings. Package grader/explain/ranking makes the rows, as it does for the terminal.
+  // Lists a grading's failures and warnings. Package grader/explain/view makes the rows, as it does for the terminal.
   // Advice and data races unfold in their row. The page explains one failure, next to its replay.
   import type { Lang } from '../base/lang.ts';
   import type { ReportProblem } from '../grader/api.ts';

@@ -25,12 +25,12 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/queue"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/shell"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // batchFlags holds the flags of grade batch.

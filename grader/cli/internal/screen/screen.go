@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/raftlab/raftlab/grader/explain/wording"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // A Page is the content of a Screen. Body may contain several lines and ANSI colors. The other fields are single

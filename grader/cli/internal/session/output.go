@@ -7,9 +7,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // Tr formats the English text en or the Chinese text zh, depending on the session's language.

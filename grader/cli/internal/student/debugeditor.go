@@ -21,12 +21,12 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/debug"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/goenv"
 	"github.com/raftlab/raftlab/internal/shell"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // editorFlags are the flags of grade debug --editor.

@@ -12,13 +12,13 @@ import (
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/view"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/gotest"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/shell"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // A grading describes the work that a command line requests: the code to build, and the tests and seeds to run.

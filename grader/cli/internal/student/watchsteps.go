@@ -15,10 +15,10 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/screen"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/safewrite"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // A stepsWatch is the state that the subjects of an exercise folder share. Its methods are called with

@@ -21,9 +21,9 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/wording"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // Dir is the folder of the stored results, relative to the repository's root.

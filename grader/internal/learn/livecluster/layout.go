@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/explain/roles"
+	"github.com/raftlab/raftlab/internal/roles"
 )
 
 // A Meaning is a piece of Raft's state that the website draws, together with the variable that holds it.

@@ -8,7 +8,7 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/request"

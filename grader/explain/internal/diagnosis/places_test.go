@@ -1,0 +1,112 @@
+package diagnosis
+
+// These tests check that a cause is about the failure, and about the step that went wrong first.
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/exectrace"
+	"github.com/raftlab/raftlab/internal/roles"
+	"github.com/raftlab/raftlab/internal/sim"
+)
+
+func TestAStallCountsOnlyIfTheTestWaitsForThatFollower(t *testing.T) {
+	for name, c := range map[string]struct {
+		applies []int // the servers that apply the command
+		want    *rule
+	}{
+		"the follower lags": {[]int{0, 1}, leaderRefused},
+		"the leader lags":   {[]int{1, 2}, notApplied},
+	} {
+		s := afterElection(func(s *script) {
+			s.start(0, 0)
+			s.replicate(0, 1)
+			s.replicate(0, 2)
+			s.commit(0, 1)
+			for _, n := range c.applies {
+				s.commit(n, 1)
+				s.apply(n, 1, commandAt(1, 1))
+			}
+			for range 12 {
+				s.call(0, 1, appendArgs{Term: 1}, nil, true)
+				s.call(0, 2, appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1}, nil, false)
+				s.wait(100)
+			}
+		})
+		if got := Find(s.Trace(), scriptRoles(), nil, Symptom{check.Recovery, 0}); got == nil || got.Rule != c.want.name {
+			t.Errorf("%s: got %+v, want the rule %s", name, got, c.want.name)
+		}
+	}
+}
+
+func TestAWrongTermFromStartIsNoLostElection(t *testing.T) {
+	s := afterElection(func(s *script) {
+		id, index := s.callStart(0)
+		s.setAndSave(0, func(v *variables) { v.log = nil }) // hides the entry, as an unreadable log does
+		s.add(sim.Record{Kind: sim.RecRespond, Node: 0, ID: id, Flag: true, Index: uint64(index), Term: 7})
+		s.violate()
+	})
+	if said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), notLeader); said != nil {
+		t.Errorf("got %q, want no claim about the election", said)
+	}
+	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), startResult)
+	if want := "On server 0, Start returns term 7, but currentTerm is 1."; strings.Join(said, "") != want {
+		t.Errorf("got %q, want %q", said, want)
+	}
+}
+
+// The scripted servers keep a dummy entry of term 0 for their snapshots.
+func TestAVoteForAnOldLogNamesAWrongSnapshotTerm(t *testing.T) {
+	s := afterElection(func(s *script) {
+		s.start(0, 0)
+		s.replicate(0, 1)
+		s.commit(0, 1)
+		s.commit(1, 1)
+		s.compact(1, 1)
+		s.call(2, 1, s.becomeCandidate(2, 2), votesFor(2, 2), true)
+	})
+	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), voteForOldLog)
+	if want := "It has stored term 0 for the last entry of its snapshot."; !strings.Contains(strings.Join(said, ""), want) {
+		t.Errorf("got %q, want %q", said, want)
+	}
+}
+
+const progress = `package raft
+func (rf *Raft) lead() {
+	rf.next = make([]int, 3)
+	rf.next[1] = rf.last
+	if rf.next[1] < 1 {
+		rf.next[1] = 1
+	}
+	rf.mu.Unlock()
+}`
+
+// replayOfLead returns the replay of one call of lead. Its assignments leave rf.next at the given values.
+func replayOfLead(created, updated []int64) *replay {
+	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte(progress)}})
+	recorder := exectrace.NewRecorder(code, 3, sim.Never, 1000)
+	recorder.Write(0, map[variable][]int64{"next[]": nil})
+	recorder.Execute(0, "raft.go", 3)
+	recorder.Write(0, map[variable][]int64{"next[]": created})
+	recorder.Execute(0, "raft.go", 4)
+	recorder.Write(0, map[variable][]int64{"next[]": updated})
+	recorder.Execute(0, "raft.go", 5, 8)
+	return newReplay(recorder.Trace(), new(roles.Roles), nil, nil)
+}
+
+func TestANewLengthComesFromTheStatementThatChangedIt(t *testing.T) {
+	r := replayOfLead([]int64{0, 0, 0}, []int64{0, 4, 0})
+	got := strings.Join(r.formatChanges(0, 0, len(r.Marks)), ", ")
+	if want := "S0.next.len 0→3 (raft.go:3)"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAClampIsNoUpdate(t *testing.T) {
+	r := replayOfLead(nil, nil)
+	if updateOf("next[]").Guards(r.Code)(r.At("raft.go", 5)) {
+		t.Error("the condition of a clamp counts as the guard of an update")
+	}
+}
