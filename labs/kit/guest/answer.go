@@ -1,10 +1,10 @@
-//go:build raftlabrace || raftlabdebug
-// +build raftlabrace raftlabdebug
+//go:build raftlabdebug
+// +build raftlabdebug
 
 package guest
 
-// This file encodes the response that a native server process (for the debugger or Go's race detector) sends to the
-// grader after each event. The response is a list of effects, each preceded by its length, and an end marker.
+// This file encodes the response that the debugger's native server process sends to the grader after each event. The
+// response is a list of effects, each preceded by its length, and an end marker.
 
 import "encoding/binary"
 

@@ -95,16 +95,7 @@ func (s *server) useClerk(number uint64) {
 }
 
 // invoke performs a client operation, and responds to the test's request with this id.
-//
-// A client performs one operation at a time, but Go's race detector can't see that. So in its build (reuse is false),
-// each operation locks s.order. The operation "api" needs no lock, because it doesn't call the student's clerk.
 func (s *server) invoke(id, number uint64, op string, args []byte) {
-	s.made()
-	if !reuse && s.client != nil && op != "api" {
-		s.order.Lock()
-		defer s.order.Unlock()
-	}
-
 	switch op {
 	case "new clerk":
 		s.makeClient(s.service.env, int(number)) // number is the count of other clients

@@ -62,7 +62,6 @@
 //	host_wasip1.go    the WebAssembly sandbox, which gives all verdicts
 //	record_wasip1.go  the sandbox, while it records a run for the debugger (raftlabrecord)
 //	host_debug.go     a native process that replays that run (raftlabdebug)
-//	host_race.go      a native process with Go's race detector (raftlabrace)
 //	host_native.go    stubs for all other builds
 //
 // # Paused goroutines

@@ -42,8 +42,7 @@ func NewMachine() *Machine {
 		labgob.Register(v)
 	}
 
-	// The build for Go's race detector doesn't watch, because WatchRaft writes a field that the rsm may be reading.
-	if env := self.service.env; reuse && env != nil && env.MaxRaftState > 0 {
+	if env := self.service.env; env != nil && env.MaxRaftState > 0 {
 		self.indexes = indexes{on: true, saved: string(env.Snapshot), unrestored: len(env.Snapshot) > 0}
 	}
 	return &Machine{}

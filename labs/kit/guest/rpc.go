@@ -112,11 +112,9 @@ func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	s.emit(&wire.Frame{Kind: wire.FxCall, A: id, B: uint64(to), Name: m, X: args})
 	r := <-ch
 	polled.ended()
-	if reuse { // false only in the build for Go's race detector
-		hide()
-		s.spare = append(s.spare, ch)
-		show()
-	}
+	hide()
+	s.spare = append(s.spare, ch)
+	show()
 	return r.body, r.ok
 }
 
@@ -148,9 +146,6 @@ func (s *server) handle(f *wire.Frame) {
 	go func() {
 		for f := range w {
 			s.do(f)
-			if !reuse {
-				return
-			}
 			hide()
 			s.workers = append(s.workers, w)
 			show()
@@ -172,7 +167,6 @@ func (s *server) do(f *wire.Frame) { // calls the student's code for an event, a
 }
 
 func (s *server) serve(call, from uint64, name string, args []byte) { // runs an RPC's handler, and replies
-	s.made()
 	m := s.methods[name]
 	if m == nil {
 		s.unknown(name)

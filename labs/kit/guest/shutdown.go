@@ -27,7 +27,6 @@ func (s *server) startAfterKill(id uint64) {
 
 // killServices calls Kill on the values in Node.Remote: first on the student's service, and then on its Raft.
 func (s *server) killServices() {
-	s.made()
 	for _, x := range s.node.Remote {
 		service, ok := x.(interface{ Kill() })
 		if !ok || absent(x) {

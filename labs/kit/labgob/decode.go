@@ -7,6 +7,7 @@ import (
 	"math"
 	"reflect"
 	"strconv"
+	"sync"
 	"unsafe"
 )
 
@@ -54,7 +55,7 @@ type decResult struct {
 	err  error
 }
 
-var decoders = pool{New: func() interface{} { return new(decoder) }}
+var decoders = sync.Pool{New: func() interface{} { return new(decoder) }}
 
 // reset clears the decoder, so that it can be reused for another stream.
 func (d *decoder) reset() {

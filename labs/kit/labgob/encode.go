@@ -4,6 +4,7 @@ import (
 	"encoding"
 	"errors"
 	"reflect"
+	"sync"
 	"unsafe"
 )
 
@@ -30,7 +31,7 @@ type definedConcrete struct {
 	name string
 }
 
-var encoders = pool{New: func() interface{} { return new(encoder) }}
+var encoders = sync.Pool{New: func() interface{} { return new(encoder) }}
 
 func (e *encoder) fail(err error) {
 	if e.err == nil {

@@ -61,7 +61,7 @@ type buffers struct{ val, defs, out []byte }
 // maxKept limits the size in bytes of the buffers that are kept for the next message.
 const maxKept = 64 << 10
 
-var buffersPool = pool{New: func() interface{} { return new(buffers) }}
+var buffersPool = sync.Pool{New: func() interface{} { return new(buffers) }}
 
 func (b *buffers) release() {
 	if cap(b.val) <= maxKept && cap(b.out) <= maxKept {
