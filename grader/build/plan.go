@@ -154,10 +154,7 @@ func (p *planner) link(main string) {
 	}
 
 	// info reproduces the build information that the go command embeds for debug.ReadBuildInfo.
-	debug := p.lib.Debug[submission.GoMinor("go"+p.t.GoLine)]
-	if p.t.Edition.GoMod == "" {
-		debug = p.lib.Debug[22] // the generated go.mod has the line "godebug default=go1.22"
-	}
+	debug := p.lib.Debug[p.t.RuntimeDefaults()]
 	info := fmt.Sprintf("path\t%s\nmod\t%s\t(devel)\t\n", main, p.t.Module)
 	deps := make(map[string]string) // the "dep" line of each dependency, by module path
 	for _, pkg := range p.packages {

@@ -164,12 +164,5 @@ func releaseTags(v string) []string {
 }
 
 // needsNewerGo reports whether a go.mod's version, such as "1.27", is newer than the release v, such as "go1.26.1".
-func needsNewerGo(goLine, v string) bool {
-	if i := strings.Index(v, "go1."); i > 0 { // a development version, such as "devel go1.27-abcdef"
-		return GoMinor("go"+goLine) > GoMinor(v)
-	}
-	if i := strings.IndexAny(v, " -"); i > 0 {
-		v = v[:i]
-	}
-	return version.Compare("go"+goLine, v) > 0
-}
+// It ignores patch numbers, because a patch release changes neither the language nor the API.
+func needsNewerGo(goLine, v string) bool { return GoMinor("go"+goLine) > GoMinor(v) }

@@ -554,7 +554,7 @@ func (t *Tree) addModules() {
 	var list strings.Builder
 	for _, m := range sortedModules(packages) {
 		t.Files["go.mod"] = fmt.Appendf(t.Files["go.mod"], "\nrequire %s %s\n", m.Path, m.Version)
-		fmt.Fprintf(&list, "# %s %s\n## explicit; go %s\n", m.Path, m.Version, m.GoLine)
+		fmt.Fprintf(&list, "# %s %s\n## explicit; go %s\n", m.Path, m.Version, languageVersion("go"+m.GoLine))
 		for _, p := range slices.Sorted(slices.Values(packages[m])) {
 			fmt.Fprintln(&list, p)
 		}

@@ -40,7 +40,7 @@ func TestGoVersions(t *testing.T) {
 		{"1.15", "go1.26.1", false},
 		{"1.26", "go1.26.1", false},
 		{"1.26.1", "go1.26.1", false},
-		{"1.26.2", "go1.26.1", true},
+		{"1.26.2", "go1.26.1", false},
 		{"1.27", "go1.26.1", true},
 		{"1.27rc1", "go1.26.1", true},
 		{"1.26", "go1.26.1 X:nocoverageredesign", false},

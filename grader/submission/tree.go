@@ -57,11 +57,10 @@ func layOut(a *adaptedCode) (*Tree, error) {
 		Module: l.edition.Module, GoLine: l.goLine, Edition: l.edition, Skipped: a.skipped,
 		Files: make(map[string][]byte), parsedFiles: make(map[string]*file), code: a,
 	}
-	t.Files["go.mod"] = fmt.Appendf(nil, "module %s\n\ngo %s\n", l.edition.Module, l.goLine)
-	if l.edition.GoMod == "" {
-		// With GO111MODULE=off, Go combines its newest language version with old run-time defaults. For example,
-		// rand.Seed still works.
-		t.Files["go.mod"] = append(t.Files["go.mod"], "\ngodebug default=go1.22\n"...)
+	// Without the patch number, an earlier patch release of Go accepts the module too.
+	t.Files["go.mod"] = fmt.Appendf(nil, "module %s\n\ngo %s\n", l.edition.Module, languageVersion("go"+l.goLine))
+	if defaults := t.RuntimeDefaults(); defaults != GoMinor("go"+l.goLine) {
+		t.Files["go.mod"] = fmt.Appendf(t.Files["go.mod"], "\ngodebug default=go1.%d\n", defaults)
 	}
 
 	a.shareCounters()
@@ -103,6 +102,29 @@ func layOut(a *adaptedCode) (*Tree, error) {
 		return nil, fail(Internal, err, i18n.Sprintf("the grader's kit: %s", "评分器的套件：%s", err.Error()), i18n.Text{})
 	}
 	return t, nil
+}
+
+// The go line of a go.mod also selects the defaults of GODEBUG. Go 1.24 made rand.Seed a no-op, which a server notices.
+// The changes since then, up to lastEqualDefaults, mean nothing in the sandbox: they concern containers, profiles, TLS
+// and the like. Yet any other defaults give other runs, because the runtime allocates memory and draws random numbers
+// for them. So these versions share one set of defaults, and a student who raises the go line keeps the same runs.
+const (
+	firstEqualDefaults = 24
+	lastEqualDefaults  = 27
+)
+
+// RuntimeDefaults returns the minor number of the Go version whose defaults of GODEBUG the program gets.
+func (t *Tree) RuntimeDefaults() int {
+	minor := GoMinor("go" + t.GoLine)
+	switch {
+	case t.Edition.GoMod == "":
+		// With GO111MODULE=off, Go combines its newest language version with old run-time defaults. For example,
+		// rand.Seed still works.
+		return 22
+	case firstEqualDefaults <= minor && minor <= lastEqualDefaults:
+		return firstEqualDefaults
+	}
+	return minor
 }
 
 // Hash returns the SHA-256 of everything that the compiler reads, in hex.
