@@ -1,6 +1,6 @@
 module raftlab.example/lab
 
-go 1.24
+go 1.27
 
 require (
 	github.com/gogo/protobuf v1.3.2 // indirect

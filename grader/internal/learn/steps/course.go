@@ -28,7 +28,7 @@ type Course struct {
 
 // newerGo gives a file the language version of the exercises' go.mod. The checkout's go.mod is missing, or says
 // "go 1.15" or "go 1.22".
-const newerGo = "//go:build go1.24\n\n"
+const newerGo = "//go:build go1.27\n\n"
 
 // debugNames matches the names that the course's util.go declares. No other file of the course needs them.
 var debugNames = regexp.MustCompile(`\b(?:Debug|DPrintf)\b`)
