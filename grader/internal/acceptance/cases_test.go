@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -8,6 +9,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/labs"
 )
 
 // writeCase writes the submission testdata/cases/NAME.txtar into a temporary folder, and returns the folder to grade.
@@ -21,6 +24,7 @@ import (
 //	base empty           no files
 //	base y2021           the Raft of that course year
 //	base kvraft2024      the key/value service of that course year
+//	base shardkv         the skeleton of that lab, with the Raft of testdata/correct
 //	base shardkv2024     the sharded service of 2024
 //	base services2025    all labs of 2025
 //
@@ -101,6 +105,9 @@ func writeBase(t *testing.T, base string) string {
 		return dir
 	}
 
+	if base == "shardkv" {
+		return writeOnCorrectRaft(t, base)
+	}
 	if base == "shardkv2024" {
 		return withService(t, "2024", "../shardkv/2024").writeSolution(t)
 	}
@@ -118,6 +125,23 @@ func writeBase(t *testing.T, base string) string {
 	y := readYear(t, year)
 	y.gradedDir = "."
 	return y.writeSolution(t)
+}
+
+// writeOnCorrectRaft writes a lab's skeleton with the Raft of testdata/correct, and returns the folder.
+func writeOnCorrectRaft(t *testing.T, lab string) string {
+	t.Helper()
+	files, err := labs.Skeleton(labNamed(t, lab).Files())
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	raft := filepath.Join(dir, "raft")
+	if err := errors.Join(
+		os.CopyFS(dir, files), os.RemoveAll(raft), os.CopyFS(raft, os.DirFS("testdata/correct/raft")),
+	); err != nil {
+		t.Fatal(err)
+	}
+	return dir
 }
 
 // Each file in testdata/cases replaces lines of a correct solution. Those lines must still exist in the solution.
