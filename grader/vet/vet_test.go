@@ -22,6 +22,9 @@ import (
 // correct is the folder of a correct solution of the Raft lab. The folder correct+"-kv" adds a key/value service.
 const correct = "../testdata/correct"
 
+// variants contains a folder for each correct Raft in another style.
+const variants = "../testdata/variants/"
+
 // check runs the checks on a solution of the Raft lab.
 func check(t *testing.T, lib *vet.Library, version string, files fs.FS) ([]vet.Finding, error) {
 	t.Helper()
@@ -77,8 +80,8 @@ func TestChecksFindTheirExamples(t *testing.T) {
 
 func TestCorrectServersHaveNoFindings(t *testing.T) {
 	lib, version := library(t)
-	const variants = "../testdata/variants/"
-	for _, dir := range []string{correct, variants + "actor", variants + "polling", variants + "seeded"} {
+	dirs := []string{correct, variants + "actor", variants + "generic", variants + "polling", variants + "seeded"}
+	for _, dir := range dirs {
 		found, err := check(t, lib, version, os.DirFS(dir))
 		if err != nil {
 			t.Errorf("%s: %v", dir, err)
@@ -157,6 +160,48 @@ func TestPlantedBugsAreFound(t *testing.T) {
 
 	if seen != len(want) {
 		t.Errorf("%d of the %d bugs listed here are in the corpus", seen, len(want))
+	}
+}
+
+// In this Raft, one generic method sends all RPCs and returns the reply. Only its calls show the messages' types.
+func TestMistakesBehindAGenericHelper(t *testing.T) {
+	lib, version := library(t)
+	const file = "raft/replication.go"
+	b := corpus.Bug{Name: "edit", Edits: []corpus.Edit{
+		{File: file, Old: "\tConflictIndex int\n", New: "\tConflictIndex int\n\thint int\n"},
+		{File: "raft/raft.go", Old: "\tlog         Log\n", New: "\tlog Log\n\tunsent []Entry\n"},
+		{
+			File: file,
+			Old:  "\t\tEntries:      slices.Clone(rf.log.Entries[prev+1-rf.log.Base:]),\n",
+			New:  "\t\tEntries: rf.unsent,\n",
+		},
+		{
+			File: file,
+			Old:  "\tif rf.state != leader || rf.currentTerm != args.Term {\n\t\treturn\n\t}\n\n\tif reply.Success {\n",
+			New:  "\tif reply.Success {\n\t\trf.matchIndex[peer] = args.PrevLogIndex + len(args.Entries)\n",
+		},
+		{
+			File: file,
+			Old:  "\treply, ok := rf.call[InstallSnapshotReply](peer, \"Raft.InstallSnapshot\", args)\n",
+			New: "\trf.mu.Lock()\n" +
+				"\treply, ok := rf.call[InstallSnapshotReply](peer, \"Raft.InstallSnapshot\", args)\n\trf.mu.Unlock()\n",
+		},
+	}}
+	files, err := b.Apply(os.DirFS(variants + "generic"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, err := check(t, lib, version, files)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var checks []string
+	for _, f := range found {
+		checks = append(checks, f.Check)
+	}
+	if got, want := strings.Join(checks, " "), "rpcfields sharedlog staleterm lockacross"; got != want {
+		t.Errorf("found by %q, want %q: %v", got, want, found)
 	}
 }
 

@@ -35,11 +35,8 @@ func TestVetHasNoFalsePositives(t *testing.T) {
 	}
 
 	correct := map[string]submission.Source{}
-	for _, dir := range []string{"correct", "variants/actor", "variants/polling", "variants/seeded"} {
-		correct[dir] = submission.Source{Dir: "testdata/" + dir, Lab: labNamed(t, "").Submission()}
-	}
-	for _, service := range []string{"kv", "lock"} {
-		correct[service] = submission.Source{Dir: ".", Files: correctKV(t), Lab: labNamed(t, service).Submission()}
+	for _, f := range correctPrograms(t) {
+		correct[f.name] = submission.Source{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Submission()}
 	}
 	years, err := filepath.Glob("testdata/years/*.txtar")
 	if err != nil || len(years) < 7 {

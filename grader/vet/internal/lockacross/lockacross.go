@@ -106,10 +106,7 @@ func (c *checker) findWaitingFuncs() {
 					return
 				}
 
-				fn := c.callee(call)
-				_, isRPC := c.calls.Sites[call]
-				isDirectRPC := isRPC && !c.calls.Wrappers[fn]
-				if isDirectRPC || c.waitingFuncs[fn] {
+				if c.calls.Sites[call].Direct || c.waitingFuncs[c.callee(call)] {
 					c.waitingFuncs[f.Obj] = true
 					again = true
 				}

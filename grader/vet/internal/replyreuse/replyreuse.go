@@ -28,7 +28,7 @@ func run(pass *analysis.Pass) (any, error) {
 	for _, f := range pass.Files {
 		ast.PreorderStack(f, nil, func(n ast.Node, parents []ast.Node) bool {
 			if call, ok := n.(*ast.CallExpr); ok {
-				if site, ok := calls.Sites[call]; ok {
+				if site, ok := calls.Sites[call]; ok && !site.ReturnsReply {
 					check(pass, call, site, parents)
 				}
 			}

@@ -34,8 +34,8 @@ func run(pass *analysis.Pass) (any, error) {
 	c := &checker{pass: pass, reported: make(map[types.Object]bool), checked: make(map[types.Type]bool)}
 	for call := range nodes.Of[*ast.CallExpr](pass.Files...) {
 		if s, ok := calls.Sites[call]; ok {
-			c.checkValue(call, s.Args, i18n.New("is sent", "会被发送"))
-			c.checkValue(call, s.Reply, i18n.New("is sent", "会被发送"))
+			c.checkType(call, s.ArgsType, i18n.New("is sent", "会被发送"))
+			c.checkType(call, s.ReplyType, i18n.New("is sent", "会被发送"))
 		} else {
 			c.checkEncoding(call)
 		}
@@ -54,24 +54,19 @@ func (c *checker) checkEncoding(call *ast.CallExpr) {
 		return
 	}
 
+	t := c.pass.TypesInfo.TypeOf(call.Args[0])
 	switch fn.Name() {
 	case "Encode", "Decode":
-		c.checkValue(call, call.Args[0], i18n.New("is saved", "会被保存"))
+		c.checkType(call, t, i18n.New("is saved", "会被保存"))
 	case "Register":
-		c.checkValue(call, call.Args[0], i18n.New("is registered for sending", "已注册为可发送的类型"))
-	}
-}
-
-func (c *checker) checkValue(call *ast.CallExpr, value ast.Expr, use i18n.Text) {
-	if t := c.pass.TypesInfo.TypeOf(value); t != nil {
-		c.checkType(call, t, use)
+		c.checkType(call, t, i18n.New("is registered for sending", "已注册为可发送的类型"))
 	}
 }
 
 // checkType reports the unexported fields of t and of the types that t contains. The parameter `use` says what happens
 // to the value, such as "is sent", and becomes part of the message.
 func (c *checker) checkType(call *ast.CallExpr, t types.Type, use i18n.Text) {
-	if c.checked[t] {
+	if t == nil || c.checked[t] {
 		return
 	}
 	c.checked[t] = true

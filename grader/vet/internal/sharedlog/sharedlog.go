@@ -35,8 +35,8 @@ func run(pass *analysis.Pass) (any, error) {
 	calls := pass.ResultOf[rpc.Analyzer].(*rpc.Calls)
 	messageTypes := make(map[*types.Struct]bool)
 	for _, s := range calls.Sites {
-		for _, e := range []ast.Expr{s.Args, s.Reply} {
-			if t := rpc.Struct(pass.TypesInfo, e); t != nil {
+		for _, message := range []types.Type{s.ArgsType, s.ReplyType} {
+			if t := rpc.Struct(message); t != nil {
 				messageTypes[t] = true
 			}
 		}
@@ -114,7 +114,7 @@ func (c *checker) findSharedSlice(e ast.Expr) ast.Expr {
 
 	// The field must belong to the server, which is recognized as a struct with a mutex. Other structs are assumed not
 	// to be shared between goroutines.
-	owner := rpc.Struct(c.pass.TypesInfo, sel.X)
+	owner := rpc.Struct(c.pass.TypesInfo.TypeOf(sel.X))
 	if owner == nil || c.messageTypes[owner] || !lock.HasMutex(owner) {
 		return nil
 	}
@@ -131,13 +131,13 @@ func (c *checker) checkMessages(body *ast.BlockStmt) {
 			}
 			for i, l := range n.Lhs {
 				if sel, ok := ast.Unparen(l).(*ast.SelectorExpr); ok {
-					if t := rpc.Struct(c.pass.TypesInfo, sel.X); t != nil && c.messageTypes[t] {
+					if t := rpc.Struct(c.pass.TypesInfo.TypeOf(sel.X)); t != nil && c.messageTypes[t] {
 						c.checkField(n.Rhs[i], sel.Sel.Name)
 					}
 				}
 			}
 		case *ast.CompositeLit:
-			t := rpc.Struct(c.pass.TypesInfo, n)
+			t := rpc.Struct(c.pass.TypesInfo.TypeOf(n))
 			if t == nil || !c.messageTypes[t] {
 				return true
 			}

@@ -104,6 +104,9 @@ func (s *search) needsNoTermCheck(n ast.Node) bool {
 // usesReplyTerm reports whether a condition compares the reply's term with something.
 func (c *checker) usesReplyTerm(cond ast.Expr, reply types.Object) bool {
 	return nodes.Any(cond, func(b *ast.BinaryExpr) bool {
+		if b.Op == token.NEQ && c.pass.TypesInfo.Types[b.Y].IsNil() {
+			return false // reply != nil only tests that a reply has arrived
+		}
 		return c.isReplyTerm(b.X, reply) || c.isReplyTerm(b.Y, reply)
 	})
 }
@@ -178,18 +181,37 @@ func (c *checker) isReachabilityFlag(body ast.Node, e ast.Expr) bool {
 	})
 }
 
-// testsForNoReply reports whether cond contains the negated result of an RPC, such as !ok or !peer.Call(...).
+// testsForNoReply reports whether cond contains a test that an RPC has failed, such as !ok or !peer.Call(...). After a
+// wrapper that returns the reply, it can also be reply == nil or err != nil.
 func (c *checker) testsForNoReply(cond ast.Expr) bool {
-	return nodes.Any(cond, func(u *ast.UnaryExpr) bool {
-		isResult := false
-		switch x := ast.Unparen(u.X).(type) {
-		case *ast.CallExpr:
-			_, isResult = c.calls.Sites[x]
-		case *ast.Ident:
-			isResult = c.okVariables[c.pass.TypesInfo.ObjectOf(x)]
+	info := c.pass.TypesInfo
+	return nodes.Any(cond, func(e ast.Expr) bool {
+		switch e := e.(type) {
+		case *ast.UnaryExpr:
+			return e.Op == token.NOT && c.isResult(e.X)
+		case *ast.BinaryExpr:
+			if !c.isResult(e.X) || !info.Types[e.Y].IsNil() {
+				return false
+			}
+			if isError := types.IsInterface(info.TypeOf(e.X)); isError {
+				return e.Op == token.NEQ
+			}
+			return e.Op == token.EQL
 		}
-		return u.Op == token.NOT && isResult
+		return false
 	})
+}
+
+// isResult reports whether e is an RPC, or a variable that is assigned a result of an RPC.
+func (c *checker) isResult(e ast.Expr) bool {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.CallExpr:
+		_, isRPC := c.calls.Sites[e]
+		return isRPC
+	case *ast.Ident:
+		return c.results[c.pass.TypesInfo.ObjectOf(e)]
+	}
+	return false
 }
 
 // stateField returns the source text of the server's field that e refers to, such as "rf.matchIndex" for
@@ -216,7 +238,7 @@ func (c *checker) stateField(e ast.Expr) string {
 
 	// The field must belong to the server, which is recognized as a struct with a mutex. The Persister has a mutex
 	// too, but is excluded, because saving the current state is correct in every term.
-	owner := rpc.Struct(c.pass.TypesInfo, sel.X)
+	owner := rpc.Struct(c.pass.TypesInfo.TypeOf(sel.X))
 	if owner == nil || !lock.HasMutex(owner) ||
 		strings.HasSuffix(c.pass.TypesInfo.TypeOf(sel.X).String(), ".Persister") {
 		return ""

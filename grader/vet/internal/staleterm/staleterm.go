@@ -1,6 +1,7 @@
 package staleterm
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -32,25 +33,23 @@ type checker struct {
 	pass      *analysis.Pass
 	calls     *rpc.Calls
 	functions map[*types.Func]*ast.FuncDecl
-	// okVariables contains the variables that are assigned an RPC's boolean result, as in ok := peer.Call(...).
-	okVariables map[types.Object]bool
+	// results contains the variables that are assigned a result of an RPC, such as ok in ok := peer.Call(...).
+	results map[types.Object]bool
 	// termCopies contains the variables, parameters and fields that receive only terms, as in t := rf.currentTerm.
 	termCopies map[types.Object]bool
 }
 
 func run(pass *analysis.Pass) (any, error) {
 	c := &checker{
-		pass:        pass,
-		calls:       pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
-		functions:   make(map[*types.Func]*ast.FuncDecl),
-		okVariables: make(map[types.Object]bool),
-		termCopies:  make(map[types.Object]bool),
+		pass:       pass,
+		calls:      pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
+		functions:  make(map[*types.Func]*ast.FuncDecl),
+		results:    make(map[types.Object]bool),
+		termCopies: make(map[types.Object]bool),
 	}
-	for as := range nodes.Of[*ast.AssignStmt](pass.Files...) {
-		if call, ok := as.Rhs[0].(*ast.CallExpr); ok && len(as.Lhs) == 1 && len(as.Rhs) == 1 {
-			if _, isRPC := c.calls.Sites[call]; isRPC {
-				c.okVariables[c.rootVariable(as.Lhs[0])] = true
-			}
+	for _, site := range c.calls.Sites {
+		for _, result := range site.Results {
+			c.results[c.rootVariable(result)] = true
 		}
 	}
 
@@ -79,16 +78,36 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
+// firstRPC returns the first RPC in body after which the function itself must check the term, or nil.
 func (c *checker) firstRPC(body ast.Node) *ast.CallExpr {
 	var first *ast.CallExpr
 	rpc.InspectImmediate(body, func(n ast.Node) {
 		if call, ok := n.(*ast.CallExpr); ok && first == nil {
-			if _, isRPC := c.calls.Sites[call]; isRPC {
+			if _, isRPC := c.calls.Sites[call]; isRPC && !c.mayBeCheckedElsewhere(call) {
 				first = call
 			}
 		}
 	})
 	return first
+}
+
+// mayBeCheckedElsewhere reports whether call is a wrapper that returns the reply, and other code may check the term.
+// A wrapper can drop a stale reply itself, and rf.handle(rf.ask(peer)) passes the reply straight on.
+func (c *checker) mayBeCheckedElsewhere(call *ast.CallExpr) bool {
+	site := c.calls.Sites[call]
+	if !site.ReturnsReply {
+		return false
+	}
+	wrapper := c.functions[typeutil.Callee(c.pass.TypesInfo, call).(*types.Func).Origin()]
+	if site.Reply == nil || wrapper == nil {
+		return true
+	}
+
+	var reply types.Object // the wrapper's own variable for the reply
+	for inner := range nodes.Of[*ast.CallExpr](wrapper.Body) {
+		reply = cmp.Or(reply, c.rootVariable(c.calls.Sites[inner].Reply))
+	}
+	return c.comparesTerms(wrapper.Body, reply, 0)
 }
 
 // A change is an assignment to a field of the server, or a call that leads to such an assignment.
@@ -172,7 +191,10 @@ func (s *search) visitAssign(n *ast.AssignStmt) {
 func (s *search) visitCall(call *ast.CallExpr) {
 	fn, _ := typeutil.Callee(s.pass.TypesInfo, call).(*types.Func)
 	decl := s.functions[fn]
-	if decl == nil || s.depth == maxDepth || s.calls.Wrappers[fn] || s.needsNoTermCheck(call) {
+	if decl == nil || s.depth == maxDepth || s.needsNoTermCheck(call) {
+		return
+	}
+	if site, isRPC := s.calls.Sites[call]; isRPC && !site.ReturnsReply {
 		return
 	}
 
