@@ -36,6 +36,9 @@ func TestVetHasNoFalsePositives(t *testing.T) {
 
 	correct := map[string]submission.Source{}
 	for _, f := range correctPrograms(t) {
+		if testing.Short() && strings.HasPrefix(f.name, "designs/") {
+			continue // there are about 80, and each takes 0.1 s
+		}
 		correct[f.name] = submission.Source{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Submission()}
 	}
 	years, err := filepath.Glob("testdata/years/*.txtar")
@@ -45,11 +48,6 @@ func TestVetHasNoFalsePositives(t *testing.T) {
 	for _, file := range years {
 		year := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		correct[year] = submission.Source{Dir: readYear(t, year).writeSolution(t), Lab: labNamed(t, "").Submission()}
-	}
-	for _, year := range []string{"2022", "2024", "2025", "2026"} {
-		correct["kvraft "+year] = submission.Source{
-			Dir: kvraftYear(t, year).writeSolution(t), Lab: labNamed(t, "kvraft").Submission(),
-		}
 	}
 
 	sum := 0

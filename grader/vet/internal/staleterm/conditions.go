@@ -66,11 +66,24 @@ func (c *checker) isTerm(e ast.Expr, reply types.Object) bool {
 		return isTermName(e.Sel.Name) || c.termCopies[c.pass.TypesInfo.ObjectOf(e.Sel)]
 	case *ast.CallExpr: // such as rf.getTerm() or rf.term.Load()
 		return isTermName(types.ExprString(e))
+	case *ast.BinaryExpr: // PreVote asks for rf.currentTerm+1
+		isOffset := (e.Op == token.ADD || e.Op == token.SUB) && c.pass.TypesInfo.Types[e.Y].Value != nil
+		return isOffset && c.isTerm(e.X, reply)
 	}
 	return false
 }
 
 func isTermName(name string) bool { return strings.Contains(strings.ToLower(name), "term") }
+
+// hasNoTermName reports whether no field in the messages of an RPC has "term" in its name. The student then has
+// another word for terms, so a check of the term can't be recognized.
+func hasNoTermName(site rpc.Site) bool {
+	args, reply := rpc.Struct(site.ArgsType), rpc.Struct(site.ReplyType)
+	hasTerm := func(message *types.Struct) bool {
+		return slices.ContainsFunc(slices.Collect(message.Fields()), func(f *types.Var) bool { return isTermName(f.Name()) })
+	}
+	return reply != nil && !hasTerm(reply) && (args == nil || !hasTerm(args))
+}
 
 // needsNoTermCheck reports whether n appears to run only if the RPC failed or the reply has a newer term. In these
 // cases, the server need not check that its term is unchanged. For example, it must step down for a newer term no

@@ -64,7 +64,7 @@ func run(pass *analysis.Pass) (any, error) {
 
 	for _, f := range funcs {
 		call := c.firstRPC(f.Body)
-		if call == nil {
+		if call == nil || hasNoTermName(c.calls.Sites[call]) {
 			continue
 		}
 		reply := c.rootVariable(c.calls.Sites[call].Reply)

@@ -252,3 +252,26 @@ func (rf *Raft) sharedHelpers(peer int, args *Args) {
 	match := larger(rf.matchIndex[peer], args.Prev)
 	rf.matchIndex[peer] = match // want `rf.matchIndex is changed after the RPC`
 }
+
+// A request of PreVote has the next term.
+func (rf *Raft) preVote(peer int, args *Args) {
+	reply := &Reply{}
+	ok := rf.send(peer, args, reply)
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if ok && rf.term+1 == args.Term {
+		rf.leader = false
+	}
+}
+
+// The check can't tell which field is the term, so it says nothing.
+func (rf *Raft) otherWordForTerm(peer int, epoch func() int) {
+	type message struct{ Epoch int }
+	args, reply := &message{epoch()}, &message{}
+	ok := rf.peers[peer].Call("Raft.X", args, reply)
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if ok && epoch() == args.Epoch {
+		rf.leader = true
+	}
+}
