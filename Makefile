@@ -221,8 +221,8 @@ reports: ## the quick part of golden: refresh the stored results, and rewrite th
 	$(GO_TEST) -short $(EXPLAINING) -update
 
 # $(value TESTS) keeps make from expanding a $ in the regular expression.
-verdicts: ## regenerate grader/testdata/verdicts.txt and the stored results; BUGS=words selects rows by name, and TESTS=regexp bugs by test
-	$(TABLE) -update -bugs '$(BUGS)' -tests '$(value TESTS)'
+verdicts: ## regenerate verdicts.txt, runs.txt and the stored results; BUGS=words selects rows by name, TESTS=regexp bugs by test, and AFFECTED=1 those that changed runs affect
+	$(TABLE) -update $(if $(AFFECTED),-affected) -bugs '$(BUGS)' -tests '$(value TESTS)'
 ifeq ($(BUGS)$(value TESTS),)
 	$(GO_TEST) -run '^TestHostile$$' ./grader/batch -update
 	$(MAKE) reports

@@ -21,6 +21,7 @@
 // The central test is TestVerdicts (verdicts_test.go). It checks that correct programs pass and that planted bugs are
 // found. The correct programs have many different designs, because a false positive is the worst mistake that a grader
 // can make. A bug's row names the test and the seed that find the bug, so checking the row takes a single run.
+// TestRunsArePinned (pins_test.go) runs even with -short, and tells when that table must be repeated.
 //
 // An explanation must also be true. statements_test.go checks the events and the evidence in a report, and
 // sentences_test.go checks the cause. Both read the simulator's trace themselves, and don't call the code that wrote

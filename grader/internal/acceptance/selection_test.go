@@ -137,12 +137,12 @@ func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 			continue
 		}
 		if slices.Contains(n.tests[f.lab], name) {
-			names = append(names, regexp.QuoteMeta(name))
+			names = append(names, name)
 		}
 	}
 
 	spec := wholeSpec()
-	spec.Match = regexp.MustCompile("^(" + strings.Join(slices.Compact(names), "|") + ")$")
+	spec.Match = regexp.MustCompile(anyOf(slices.Compact(names)))
 	if n.quick {
 		spec.Seeds = 1
 	}
@@ -161,7 +161,8 @@ func (n *selection) check(t *testing.T, f fixture, p *grader.Program, row verdic
 		t.Fatal("the sample runs no test of this program. Extend demandingTests or gradedInFull")
 	}
 	if !ok {
-		t.Skip("the program has none of the selected tests")
+		t.Log("the program has none of the selected tests")
+		return
 	}
 
 	got := f.gradeRuns(t, p, spec)

@@ -59,6 +59,18 @@ func TestVerdicts(t *testing.T) {
 		}
 	}
 
+	// Computing the pins takes a minute, which an update of a few chosen rows shouldn't cost.
+	var pinned *pinUpdate
+	switch {
+	case *affectedFlag && (!*update || *testsFlag != ""):
+		t.Fatal("-affected needs -update, and selects the tests itself")
+	case *affectedFlag:
+		pinned = newPinUpdate(t, table)
+		subset, programs = pinned.subset, filter(programs, pinned.isPending)
+	case *update && *bugsFlag == "" && *testsFlag == "":
+		pinned = newPinUpdate(t, table)
+	}
+
 	for _, f := range programs {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
@@ -73,6 +85,7 @@ func TestVerdicts(t *testing.T) {
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
 			if f.bug == nil && subset.narrows(f) {
 				subset.check(t, f, p, table.Row(f.name), exact)
+				pinned.finish(t, f)
 				return
 			}
 
@@ -110,6 +123,7 @@ func TestVerdicts(t *testing.T) {
 			if err != nil {
 				t.Error(err)
 			}
+			pinned.finish(t, f)
 		})
 	}
 }

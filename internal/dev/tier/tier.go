@@ -18,8 +18,8 @@ import (
 const LongAttr = "long"
 
 // Long skips the test if -short is set. Each helper that compiles a student's server calls Long, so a new test that
-// uses such a helper is skipped automatically. Only the smoke tests in grader/cli/testdata/tour compile servers with
-// -short.
+// uses such a helper is skipped automatically. Only the smoke tests in grader/cli/testdata/tour and
+// TestRunsArePinned compile servers with -short.
 func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // A Result summarizes in one word how the grader judged a test program.
@@ -79,6 +81,9 @@ type Table struct {
 	comment string // the lines before the first row
 	mu      sync.Mutex
 	rows    map[string]Row // by program name
+
+	file   string     // the file that Update rewrites, or ""
+	saving sync.Mutex // keeps an earlier text from overwriting a later one
 }
 
 // Parse reads a table. Each line is a comment, or a row as Row.String writes it.
@@ -170,18 +175,26 @@ func (t *Table) Check(got Row, ideal Result) error {
 	return err
 }
 
-// Update stores the given row in the table, unless Accept returns an error.
+// Update stores the given row in the table, unless Accept returns an error. If the table was opened for updates, it
+// rewrites the file at once, so that an interruption loses no finished row.
 func (t *Table) Update(got Row, ideal Result) error {
 	got, err := t.Accept(got, ideal)
-	if err == nil {
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		t.rows[got.Program] = got
+	if err != nil {
+		return err
 	}
-	return err
+	t.mu.Lock()
+	t.rows[got.Program] = got
+	t.mu.Unlock()
+
+	if t.file == "" {
+		return nil
+	}
+	t.saving.Lock()
+	defer t.saving.Unlock()
+	return safewrite.Write(t.file, []byte(t.String()))
 }
 
-// Open reads a table from a file. If update is true, the table is written back when the test ends.
+// Open reads a table from a file. If update is true, [Table.Update] writes to that file.
 func Open(t testing.TB, file string, update bool) *Table {
 	t.Helper()
 	text, err := os.ReadFile(file)
@@ -194,11 +207,7 @@ func Open(t testing.TB, file string, update bool) *Table {
 	}
 
 	if update {
-		t.Cleanup(func() {
-			if err := os.WriteFile(file, []byte(table.String()), 0o666); err != nil {
-				t.Error(err)
-			}
-		})
+		table.file = file
 	}
 	return table
 }
