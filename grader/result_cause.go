@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -24,6 +25,8 @@ type Cause struct {
 
 	// What describes the mistake. It is empty if the failure's own message is sufficient.
 	What i18n.Text `json:"what,omitzero"`
+	// Sentence holds the ID and the arguments of What, for our tests. Results don't store it.
+	Sentence sentence.Sentence `json:"-"`
 	// Place is the statement that What is about. It is absent if the run proves that of no statement.
 	Place *Place `json:"place,omitempty"`
 	// Omission is the missing code that What is about. A cause has a Place or an Omission, but never both.

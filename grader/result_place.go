@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -60,4 +61,6 @@ type Omission struct {
 	Variable string `json:"variable"`
 	// What is a sentence such as "readPersist returns without assigning rf.log."
 	What i18n.Text `json:"what"`
+	// Sentence holds the ID and the arguments of What, for our tests. Results don't store it.
+	Sentence sentence.Sentence `json:"-"`
 }

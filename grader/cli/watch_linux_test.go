@@ -116,7 +116,7 @@ func TestWatchKeysForFailure(t *testing.T) {
 	}
 
 	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
-	term.awaitGrading("FAILED  tests: 1/2", "failed:", "doesn't save its vote", "Run it:", "1.54 of")
+	term.awaitGrading("FAILED  tests: 1/2", "failed:", "assigns rf.votedFor", "Run it:", "1.54 of")
 	term.press(strings.Repeat("k", 60), "Failed check: Election Safety") // scroll up to the heading
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")

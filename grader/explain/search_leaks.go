@@ -19,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/internal/activity"
 	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
 	"github.com/raftlab/raftlab/internal/exectrace"
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -130,15 +130,16 @@ func (s leakSearch) describe(at *exectrace.Statement, early, late *waitSample) *
 		File: file, Line: number, Function: at.Function.Name.Name, Text: s.code.Text(file, number),
 		Server: late.node[at], Time: late.time,
 	}
+	what := sentence.New("leaks-goroutines",
+		"Ever more goroutines get stuck at %s: %d operations leave %d behind, and %d operations leave %d. "+
+			"No timeout ends their wait. Let each one finish, for example with a buffered channel.",
+		"越来越多的 goroutine 卡在 %s：%d 次操作留下 %d 个，%d 次操作留下 %d 个。"+
+			"没有任何超时会结束它们的等待。请让每个 goroutine 都能结束，例如改用带缓冲的 channel。",
+		line.Place(), leakSample, early.count[at], 2*leakSample, late.count[at])
 	return &grader.Cause{
 		Rule: LeakRule, Kind: grader.CauseWaste, Title: grader.CauseWaste.Title(), Time: line.Time, Server: line.Server,
 		Lines: []grader.CauseLine{line},
-		What: i18n.Sprintf(
-			"Ever more goroutines get stuck at %s: %d operations leave %d behind, and %d operations leave %d. "+
-				"No timeout ends their wait. Let each one finish, for example with a buffered channel.",
-			"越来越多的 goroutine 卡在 %s：%d 次操作留下 %d 个，%d 次操作留下 %d 个。"+
-				"没有任何超时会结束它们的等待。请让每个 goroutine 都能结束，例如改用带缓冲的 channel。",
-			line.Place(), leakSample, early.count[at], 2*leakSample, late.count[at]),
+		What:  what.Text, Sentence: what,
 	}
 }
 

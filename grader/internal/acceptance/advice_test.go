@@ -58,9 +58,9 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 // Advice must point at a source line, and searching for that line must change nothing else in the result.
 func TestAdviceNamesItsLine(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ program, test, want string }{
-		{"bugs/vote-not-saved", "election/reelection", `has not saved this vote.* raft/election.go:\d+, in RequestVote (\(.*?\) )?\d+ │`},
-		{"bugs/append-not-saved", "agreement/basic", `confirms entry.* raft/replication.go:\d+, in AppendEntries (\(.*?\) )?\d+ │`},
+	for _, c := range []struct{ program, test, id, place string }{
+		{"bugs/vote-not-saved", "election/reelection", "votes-unsaved", `raft/election.go:\d+, in RequestVote (\(.*?\) )?\d+ │`},
+		{"bugs/append-not-saved", "agreement/basic", "confirms-unsaved-entry", `raft/replication.go:\d+, in AppendEntries (\(.*?\) )?\d+ │`},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
@@ -72,8 +72,14 @@ func TestAdviceNamesItsLine(t *testing.T) {
 
 			var shown strings.Builder
 			report.New(&shown, report.Options{}).Result(res)
-			if text := strings.Join(strings.Fields(shown.String()), " "); !regexp.MustCompile(c.want).MatchString(text) {
-				t.Errorf("want %q:\n%s", c.want, &shown)
+			text := strings.Join(strings.Fields(shown.String()), " ")
+			isShown := func(step grader.WrongStep) bool {
+				want := regexp.MustCompile(regexp.QuoteMeta(step.What.En) + ".* " + c.place)
+				return step.Sentence.ID == c.id && want.MatchString(text)
+			}
+			hasStep := func(r grader.RunResult) bool { return slices.ContainsFunc(r.WrongSteps, isShown) }
+			if !slices.ContainsFunc(passed.Runs, hasStep) {
+				t.Errorf("want the sentence %s, and then %q:\n%s", c.id, c.place, &shown)
 			}
 
 			*passed = *view.WithoutLines(passed)

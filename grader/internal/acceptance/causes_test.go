@@ -40,30 +40,30 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		program, tests string
-		what           string // a regular expression for the cause's sentence
+		what           string // a regular expression for the data of the cause's sentence
 		line           string // a prefix of one of the cause's source lines
 	}{
 		{"ruler/loop/match-is-all",
-			"agreement/lossy_link", `records that server \d has entry \d+, but .* confirmed`,
+			"agreement/lossy_link", `overcounts`,
 			"rf.confirm(peer, rf.log.last())"},
 		{"bugs/append-below-snapshot-panics", "compaction/late_", `^$`, "if rf.entry(prev).Term"},
 		{"bugs/length-hint-too-high",
-			"agreement/lossy_link", `PrevLogIndex \d+ again and again`, "reply.XLen = rf.lastIndex() + 2"},
-		{"small-letter-printed", "election/initial", `without its field voteGranted`, "voteGranted bool"},
+			"agreement/lossy_link", `repeats-refused-request.*PrevLogIndex`, "reply.XLen = rf.lastIndex() + 2"},
+		{"small-letter-printed", "election/initial", `omits-lower-case-field.*voteGranted`, "voteGranted bool"},
 		{"restarts-as-leader",
-			"persistence/(two_candidates|all_restart)", `restarts, and at once calls itself leader`, "rf.becomeLeader()"},
+			"persistence/(two_candidates|all_restart)", `leads-after-restart`, "rf.becomeLeader()"},
 		{"follower-commits-all",
-			"agreement/(basic|no_majority)", `a follower, commits .* LeaderCommit \d`, "commit := prev + len(entries)"},
+			"agreement/(basic|no_majority)", `commits-alone.*last-request\(LeaderCommit`, "commit := prev + len(entries)"},
 		{"shorter-log-refused",
-			"agreement/old_leader", `refuses server \d its vote .* log ends with entry`, "if !rf.upToDate("},
+			"agreement/old_leader", `refuses-without-vote.*last-entries`, "if !rf.upToDate("},
 		{"snapshot-not-read", "compaction/(own_snapshots|crash_points)",
-			`sends empty data as the snapshot .* It restarted`, "rf.lastApplied = base"},
-		{"returns-with-lock", "compaction/(unread|outdated)", `Snapshot returns without releasing its lock`, "return"},
-		{"leader-id-zero", "election/reelection", `calls itself leader`, ""},
+			`sends-wrong-snapshot.*empty-data.*restarted-at`, "rf.lastApplied = base"},
+		{"returns-with-lock", "compaction/(unread|outdated)", `returns-with-lock.*Snapshot`, "return"},
+		{"leader-id-zero", "election/reelection", `leads-(after-restart|next-term|with-few-votes)`, ""},
 		{"resend-after-defeat",
-			"partition/short_terms", `sends AppendEntries with term \d+, although it has not won`, "Term:"},
-		{"applier-waits-first", "agreement/unread", `knows that entry \d+ is committed`, "rf.applyCond.Wait()"},
-		{"only-start-sends-entries", "agreement/rejoin", `again and again|without entries`, ""},
+			"partition/short_terms", `sends-unelected.*AppendEntries`, "Term:"},
+		{"applier-waits-first", "agreement/unread", `never-applies`, "rf.applyCond.Wait()"},
+		{"only-start-sends-entries", "agreement/rejoin", `repeats-|sends-no-entries`, ""},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
@@ -80,7 +80,8 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 
 			cause := failed.Failure.Cause
 			checkPaths(t, cause)
-			if !quotes(cause, c.line) || !strings.Contains(shown.String(), c.line) || !regexp.MustCompile(c.what).MatchString(cause.What.En) {
+			isExpected := regexp.MustCompile(c.what).MatchString(withIDs(failed).Failure.Cause.What.En)
+			if !quotes(cause, c.line) || !strings.Contains(shown.String(), c.line) || !isExpected {
 				t.Errorf("want %q at %q, got %+v", c.what, c.line, cause)
 			}
 		})
@@ -90,12 +91,12 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 // This program wins several elections with old votes, but only the last of them gives a term two leaders.
 func TestWrongStepIsInTheTermWithTwoLeaders(t *testing.T) {
 	t.Parallel()
-	text := briefFailure(t, "bugs/old-votes-counted", "raft", "election/.*")
+	text := briefText(withIDs(explainedFailure(t, "bugs/old-votes-counted", "raft", "election/.*")))
 	m := regexp.MustCompile(`term (\d+) has two leaders: server (\d) and server (\d)`).FindStringSubmatch(text)
 	if m == nil {
 		t.Fatalf("want two leaders:\n%s", text)
 	}
-	checkText(t, text, fmt.Sprintf(`At \S+ s: Server [%s%s] gets .* in term %s\. It then`, m[2], m[3], m[1]))
+	checkText(t, text, fmt.Sprintf(`At \S+ s: counts-old-vote\([%s%s], \d, \d+, %s\)`, m[2], m[3], m[1]))
 }
 
 // A correct key/value service runs on a Raft that stops making progress. The report must blame Raft, and must not

@@ -37,11 +37,11 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
 			`takes the lock .* rf.applyCh <- msg waits to send on rf.applyCh`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",
-			`gives index 1 to 100 server 0's log.len 1→2 .*Entries:\[\].*replication.go:\d+, built at line 140.* similar calls: \d+ more`, `Write this next|in the last`},
+			`gives index 1 to 100 server 0's log.len 1→2 .*Entries:\[\].*replication.go:\d+, built at line 140.* similar calls: \d+ more`, `Write this next|in the last|gets-(nothing|anything)`},
 		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",
 			`gives index 2 to 200 server 0's log.len 2→3 .*PrevLogIndex:1 PrevLogTerm:2.*replication.go:\d+, built at line 139.*Success:false`, `refuses an entry`},
 		{"kv-repeat-not-answered", "kvraft", "service/one_key",
-			`Do never gets the result.* in Do .* 71 │.* in applier .* 101 │` +
+			`misses-result\(\d+, Do\).* in Do .* 71 │.* in applier .* 101 │` +
 				`.* client \d (Put|Append).* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
 		{"only-the-leader-commits", "raft", "agreement/(basic|follower)",
 			`^agreement/basic .* failed: .*\(same check fails in 1 more test\).* Expected 3 servers .* Agreement, .* --run agreement/basic`,
@@ -65,7 +65,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			}
 
 			var shown strings.Builder
-			report.New(&shown, report.Options{Hints: 1, Width: 100, State: true}).Result(res)
+			report.New(&shown, report.Options{Hints: 1, Width: 100, State: true}).Result(allWithIDs(res))
 			text := strings.Join(strings.Fields(shown.String()), " ")
 			if !regexp.MustCompile(c.has).MatchString(text) || regexp.MustCompile(c.lacks).MatchString(text) {
 				t.Fatalf("want %s and not %s:\n%s", c.has, c.lacks, &shown)

@@ -32,7 +32,7 @@ func TestExplanationsOfCases(t *testing.T) {
 			name: "small-letter-printed", run: "election/initial", seed: 1,
 			message: "no leader", hint: "lower-case letter",
 			evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
-			conclusion: "Server 2 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
+			conclusion: "omits-lower-case-field(2, RequestVoteReply, voteGranted)",
 		},
 		{
 			name: "kv-not-registered", lab: "kvraft", run: "service/basic", seed: 1,
@@ -86,6 +86,7 @@ func TestExplanationsOfCases(t *testing.T) {
 			if !strings.Contains(f.Message.En, c.message) {
 				t.Errorf("message %q, want one with %q", f.Message, c.message)
 			}
+			withIDs(&grader.TestResult{Failure: f})
 			if f.Conclusion.En != c.conclusion {
 				t.Errorf("conclusion %q, want %q", f.Conclusion, c.conclusion)
 			}

@@ -23,8 +23,8 @@ func TestWrittenCodeIsNotMissingWithAnAdapter(t *testing.T) {
 	}
 
 	s.Files = folder("other-course").withBody("raft", "Raft.PutCommand", "return -1, -1, true")(t)
-	const want = "PutCommand doesn't add its command to the log yet."
-	if failed := firstFailed(grade(t, s)); failed == nil || failed.Failure.Conclusion.En != want {
+	const want = "no-start(PutCommand)"
+	if failed := firstFailed(grade(t, s)); failed == nil || withIDs(failed).Failure.Conclusion.En != want {
 		t.Errorf("with an empty PutCommand, the report doesn't say %q", want)
 	}
 }
@@ -46,7 +46,7 @@ func TestRestoreIsNotBlamedForALaterOverwrite(t *testing.T) {
 func TestAVoteOfAnEarlierTermIsNotForgotten(t *testing.T) {
 	t.Parallel()
 	diagnosisCase{
-		run: "raft persistence/churn", function: "readPersist", wantText: "restarts without term",
+		run: "raft persistence/churn", function: "readPersist", wantText: `restarts-without[a-z-]*\(\d+, term\(`,
 		files: folder("correct").with(`rf\.currentTerm = term\s+rf\.votedFor = vote`, "rf.currentTerm = vote\nrf.votedFor = term"),
 	}.check(t)
 }
@@ -55,7 +55,7 @@ func TestAVoteOfAnEarlierTermIsNotForgotten(t *testing.T) {
 func TestAnUnreadableSnapshotIsNotCalledAWrongOrder(t *testing.T) {
 	t.Parallel()
 	diagnosisCase{
-		run: "raft compaction/all_crash", function: "persist", wantText: "never passed to Snapshot, and can't read",
+		run: "raft compaction/all_crash", function: "persist", wantText: "restarts-with-unreadable-snapshot",
 		files: folder("correct").with(
 			`Save\(w\.Bytes\(\), rf\.snapshot\)`, "Save(w.Bytes(), append(make([]byte, min(1, len(rf.snapshot))), rf.snapshot...))",
 			`rf\.snapshot = rf\.persister\.ReadSnapshot\(\)`, "$0\nrf.snapshot = rf.snapshot[min(1, len(rf.snapshot)):]"),

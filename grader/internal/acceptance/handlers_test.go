@@ -17,15 +17,15 @@ import (
 func TestAHandlerIsToldWhatBecameOfItsResult(t *testing.T) {
 	t.Parallel()
 	for _, d := range []diagnosisCase{
-		{"registers late", "kv service/concurrent", "Do", "Raft delivers the entry, but Do never gets the result",
+		{"registers late", "kv service/concurrent", "Do", `misses-result\(\d+, Do\)`,
 			fromProgram("handler-registers-late")},
-		{"trusts the index", "kv faults/sweep", "applier", "stops being the leader while Do waits, and then Do still returns",
+		{"trusts the index", "kv faults/sweep", "applier", `returns-while-deposed\(\d+, Do\)`,
 			fromProgram("bugs-kv/reply-by-index-alone")},
-		{"confirms a lost write", "kvraft service/one_partition reference", "applier", "and then Do still returns",
+		{"confirms a lost write", "kvraft service/one_partition reference", "applier", `returns-while-deposed\(\d+, Do\)`,
 			fromProgram("bugs-kvraft/2024-a-waiting-request-is-told-that-its-index-is-done")},
-		{"swaps two results", "kv service/concurrent reference", "applier", "returns another result than its own",
+		{"swaps two results", "kv service/concurrent reference", "applier", "woken-by-other-entry",
 			fromProgram("bugs-kv/answer-to-the-last-asker")},
-		{"reuses IDs", "kvraft rsm/crash", "reader", `every server has applied \d+ writes.*returns another result than its own`,
+		{"reuses IDs", "kvraft rsm/crash", "reader", `every server has applied \d+ writes.*woken-by-other-entry`,
 			fromProgram("submit-reuses-ids")},
 	} {
 		t.Run(d.name, func(t *testing.T) {
@@ -44,7 +44,7 @@ func TestARaftThatAppliesNothingIsBlamed(t *testing.T) {
 		"rsm/basic":     `0\.\d+ s +server \d calls Submit`,
 		"service/basic": `waiting since 0\.\d+ s`,
 	} {
-		failed := diagnosisCase{run: "kvraft " + test, wantText: "Raft delivers nothing", files: files}.check(t)
+		failed := diagnosisCase{run: "kvraft " + test, wantText: "gets-(nothing|anything)", files: files}.check(t)
 		checkText(t, briefReport(failed, "en"), `check your Raft first`, start)
 	}
 }
@@ -89,43 +89,43 @@ func TestABrokenLawIsTheFirstWrongStep(t *testing.T) {
 		diagnosisCase
 		want []string // patterns for checkText
 	}{
-		{diagnosisCase{"shared map", "shardkv shards/crashes", "apply", "without copying it",
+		{diagnosisCase{"shared map", "shardkv shards/crashes", "apply", "shares-entry-map",
 			fromProgram("history-shard-shared-with-log")},
 			[]string{`kv.Shards\[in.Number\] = s`, `!\+= args.Value`}},
-		{diagnosisCase{"applier returns", "kvraft service/old_leader", "applier", "reads applyCh ends",
+		{diagnosisCase{"applier returns", "kvraft service/old_leader", "applier", "applier-ends",
 			fromProgram("applier-returns")},
 			[]string{`│ +return`}},
-		{diagnosisCase{"applier blocks", "kvraft service/old_leader", "applier", "reads applyCh blocks",
+		{diagnosisCase{"applier blocks", "kvraft service/old_leader", "applier", "applier-blocks",
 			kvraft.with(`\*reply = <-w.ch`, fmt.Sprintf(timeout, "ErrWrongLeader"), `go kv.watch\(\)`, "",
 				`\*args, make\(chan Reply, 1\)`, "*args, make(chan Reply)", `old.ch <- .*`, "_ = old",
 				`w.ch <- reply`, "kv.mu.Unlock()\n$0\nkv.mu.Lock()")},
 			[]string{`▶ \d+ │ w.ch <- reply sends on w.ch`, `make\(chan Reply\)`}},
-		{diagnosisCase{"timeout says OK", "kvraft service/one_partition", "Do", "Do reports success",
+		{diagnosisCase{"timeout says OK", "kvraft service/one_partition", "Do", `succeeds-before-delivery\(\d+, Do\)`,
 			kvraft.with(`\*reply = <-w.ch`, fmt.Sprintf(timeout, "OK"))},
 			[]string{`▶ \d+ │ reply.Err = OK`, `!in applier`}},
-		{diagnosisCase{"between groups", "shardkv shards/interrupted", "Give", "Give reports success",
+		{diagnosisCase{"between groups", "shardkv shards/interrupted", "Give", `succeeds-before-delivery\(\d+, Give\)`,
 			fromProgram("push-confirmed-at-start")},
 			[]string{`▶ \d+ │ reply.OK = leader`, `!delete\(kv.Old`}},
-		{diagnosisCase{"in the controller", "shardkv controller/concurrent", "", "not its command",
+		{diagnosisCase{"in the controller", "shardkv controller/concurrent", "", "returns-while-deposed",
 			fromProgram("bugs-shardkv/lost-join-acknowledged")},
 			[]string{`shardctrler/server.go`}},
-		{diagnosisCase{"Raft mixes up commands", "kvraft service/unreliable", "", "Raft delivers another command",
+		{diagnosisCase{"Raft mixes up commands", "kvraft service/unreliable", "", "delivers-other-command",
 			kvraft.with(`rf\.applyCh <- msg`, "msg.Command = batch[0].Command\n$0")},
 			[]string{`!in apply\b.*│`}},
-		{diagnosisCase{"Release", "kvlock loss/many", "Release", "Release overwrites the value",
+		{diagnosisCase{"Release", "kvlock loss/many", "Release", `overwrites-lock\(\d+, Release`,
 			fromProgram("correct/kvlock").with(`holder != l.me`, "holder == free")},
 			[]string{`if holder == free.*Put\(l.name, free, version\)`, `!in Acquire|in MakeLock`}},
-		{diagnosisCase{"Release formats its value", "lock leases/paused_holder", "Release", "Release overwrites the value",
+		{diagnosisCase{"Release formats its value", "lock leases/paused_holder", "Release", `overwrites-lock\(\d+, Release`,
 			fromProgram("bugs-kv/unlock-by-non-holder")},
 			[]string{`!in Acquire`}},
-		{diagnosisCase{"Submit's error is ignored", "kvraft service/one_partition", "Put", "Put reports success",
+		{diagnosisCase{"Submit's error is ignored", "kvraft service/one_partition", "Put", `succeeds-before-delivery\(\d+, Put\)`,
 			checkout("kvraft2025").withBody("kvraft1", "KVServer.Put",
 				"reply.Err = rpc.OK\nif _, result := kv.rsm.Submit(*args); result != nil {\n*reply = result.(rpc.PutReply)\n}")},
 			[]string{`▶ \d+ │ reply.Err = rpc.OK`}},
-		{diagnosisCase{"MakeLock", "kvlock mutex/independent", "MakeLock", "MakeLock overwrites the value",
+		{diagnosisCase{"MakeLock", "kvlock mutex/independent", "MakeLock", `overwrites-lock\(\d+, MakeLock`,
 			fromProgram("bugs-kvlock/make-lock-frees-it")},
 			[]string{`ck.Put\(name, free, version\)`, `sends server 0 its KVServer.Put \(Key:"\w+" Value:""`, `!in Acquire`}},
-		{diagnosisCase{"the lock's server", "kvlock mutex/many", "Put", "two different Puts",
+		{diagnosisCase{"the lock's server", "kvlock mutex/many", "Put", "accepts-version-twice",
 			fromProgram("bugs-kvlock/server-ignores-versions")},
 			[]string{`!in Acquire`}},
 	} {
@@ -164,7 +164,7 @@ func TestARestoreIsComparedWithACopiedField(t *testing.T) {
 	t.Parallel()
 	files := fromProgram("bugs-kv/table-not-restored").with(`e.Encode\(kv.clients\)`,
 		"table := map[int64]done{}\nfor id, c := range kv.clients {\ntable[id] = c\n}\ne.Encode(table)")
-	diagnosisCase{run: "kv snapshots/done_before", function: "restore", wantText: "gets another state", files: files}.check(t)
+	diagnosisCase{run: "kv snapshots/done_before", function: "restore", wantText: "restores-other-state", files: files}.check(t)
 }
 
 // The laws are checked only in failing runs, so the test pretends that each run has a wrong answer, and then a stall.
@@ -224,7 +224,7 @@ func TestAMissedResultIsDatedAtTheFirstRetry(t *testing.T) {
 	waits := fromProgram("kv-repeat-not-answered")
 	givesUp := waits.with(`\*reply = <-w.ch`,
 		"select {\ncase *reply = <-w.ch:\ncase <-time.After(300 * time.Millisecond):\nreply.Err = ErrWrongLeader\n}")
-	for text, files := range map[string]source{"never gets the result": waits, "gives up": givesUp} {
+	for text, files := range map[string]source{`misses-result\(`: waits, "and-gives-up": givesUp} {
 		f := diagnosisCase{run: "kvraft service/one_key", function: "applier", wantText: text, files: files}.check(t).Failure
 		if f.Cause == nil || f.Cause.Time > f.Time/2 {
 			t.Errorf("the run ends at %d, and has the cause %+v", f.Time, f.Cause)

@@ -122,7 +122,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		// In the next two cases, the servers' variables are right.
 		{"clerk-changes-the-error", "kvsrv", "basic/answers", 1, "", []string{`ErrVersion`, `Err:"ErrNoKey"`}},
 		{"submit-registers-late", "shardkv", "shards/group_crashes", 5, "", []string{
-			`Submit never gets the result`, `rsm\.go:\d+`, `History of shard`,
+			`misses-result\(\d+, Submit\)`, `rsm\.go:\d+`, `History of shard`,
 		}},
 	} {
 		t.Run(c.program, func(t *testing.T) {
@@ -135,7 +135,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			}
 			findCauses(t, p, result)
 
-			text := briefReport(&result, "en")
+			text := briefReport(withIDs(&result), "en")
 			t.Log(text)
 			rest := strings.Join(strings.Fields(text), " ") // undo the wrapping of lines
 			for _, want := range c.want {
@@ -229,8 +229,8 @@ func TestHistoryDoesNotBlameARightRefusal(t *testing.T) {
 
 func TestHistoryWithoutAMarkLeavesTheCodeToTheCause(t *testing.T) {
 	t.Parallel()
-	checkText(t, briefFailure(t, "bugs-kv/read-from-leaders-map", "kv", "faults/lossy"),
-		`without calling Start.* History of key`, `!History of key.*│`)
+	checkText(t, briefText(withIDs(explainedFailure(t, "bugs-kv/read-from-leaders-map", "kv", "faults/lossy"))),
+		`answers-without-start.* History of key`, `!History of key.*│`)
 }
 
 // markedRow matches the mark of a row in a history. A line that panics has the same mark, before its number.

@@ -20,7 +20,7 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 		want           []string // substrings of the report, in this order
 	}{
 		{"held-lock-and-cut-log", "agreement/(unread|late_requests)", []string{
-			"doesn't conflict with the leader's log.",
+			"removes-",
 			"if index > rf.commitIndex || rf.entry(index).Term != e.Term {", "Leader Completeness",
 			"agreement/unread failed:",
 			"is stuck while its service doesn't read applyCh", "has not returned after", "raft/apply.go:39",
@@ -39,12 +39,12 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 			findCauses(t, p, res.Parts[0].Tests...)
 
 			var shown strings.Builder
-			report.New(&shown, report.Options{Hints: 2, Width: 80}).Result(res)
+			report.New(&shown, report.Options{Hints: 2, Width: 80}).Result(allWithIDs(res))
 			quoted := regexp.MustCompile(`\d │`).FindAllString(shown.String(), -1)
 			if len(quoted) > 16 || strings.Contains(shown.String(), "…") {
 				t.Errorf("want at most 16 quoted lines, and none cut:\n%s", &shown)
 			}
-			if strings.Contains(shown.String(), "have both been candidates") {
+			if strings.Contains(shown.String(), "campaign-together") {
 				t.Errorf("no case has timeouts that split the votes:\n%s", &shown)
 			}
 

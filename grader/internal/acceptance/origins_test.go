@@ -15,13 +15,22 @@ import (
 // report. The callers pass the report to checkText, where a pattern that starts with "!" must not match.
 func briefFailure(t *testing.T, program, lab, test string) string {
 	t.Helper()
+	return briefText(explainedFailure(t, program, lab, test))
+}
+
+// explainedFailure grades a buggy program with one of the lab's tests, which must fail, and searches for the cause.
+func explainedFailure(t *testing.T, program, lab, test string) *grader.TestResult {
+	t.Helper()
 	p := setup{Dir: ".", Files: programNamed(t, program), Lab: labNamed(t, lab).Files()}.mustBuild(t)
 	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + test + "$"), FailFast: true}))
 	if failed == nil {
 		t.Fatalf("%s passes %s", program, test)
 	}
 	findCauses(t, p, *failed)
+	return failed
+}
 
+func briefText(failed *grader.TestResult) string {
 	var text strings.Builder
 	report.New(&text, report.Options{}).Brief(failed)
 	return text.String()

@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/internal/exectrace"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -151,15 +152,22 @@ func (c *placeChecker) checkStop(run *grader.RunResult, p grader.Place, kind str
 // time.
 func (c *placeChecker) checkOmission(run *grader.RunResult, o grader.Omission, node int, time sim.Time) error {
 	trace, err := c.trace(run, o.File, node, time+maxDelay)
+	check := omissionChecks[o.Sentence.ID]
 	switch {
 	case err != nil:
 		return err
-	case o.What.En == o.Function+" returns without assigning "+o.Variable+".":
-		return trace.checkNotAssigned(o, time)
-	case o.What.En == o.Function+" returns without encoding "+o.Variable+".":
-		return trace.checkNotEncoded(o)
+	case check == nil:
+		return fmt.Errorf("no check knows the sentence %q", o.What)
+	case o.What != o.Sentence.Text || !slices.Equal(o.Sentence.Args, []any{o.Function, o.Variable}):
+		return fmt.Errorf("the sentence %q is not about %s and %s", o.What, o.Function, o.Variable)
 	}
-	return fmt.Errorf("no check knows the sentence %q", o.What.En)
+	return check(trace, o, time)
+}
+
+// omissionChecks holds the check of each sentence of an omission, by its ID.
+var omissionChecks = map[string]func(rawTrace, grader.Omission, sim.Time) error{
+	"not-assigned": rawTrace.checkNotAssigned,
+	"not-encoded":  func(trace rawTrace, o grader.Omission, _ sim.Time) error { return trace.checkNotEncoded(o) },
 }
 
 // isSameTime reports whether two times belong to one step. A server's clock advances by 1 ns whenever it is read.
@@ -265,19 +273,19 @@ func TestFalsePlacesAreRejected(t *testing.T) {
 	}
 
 	for _, o := range []struct {
-		function, verb, variable string
-		isTrue                   bool
+		function, id, variable string
+		isTrue                 bool
 	}{
-		{"readPersist", "assigning", "rf.role", true},
-		{"readPersist", "assigning", "rf.log", false},
-		{"persist", "encoding", "rf.role", true},
-		{"persist", "encoding", "rf.votedFor", false},
-		{"restore", "assigning", "rf.role", false}, // there is no such function
+		{"readPersist", "not-assigned", "rf.role", true},
+		{"readPersist", "not-assigned", "rf.log", false},
+		{"persist", "not-encoded", "rf.role", true},
+		{"persist", "not-encoded", "rf.votedFor", false},
+		{"restore", "not-assigned", "rf.role", false}, // there is no such function
 	} {
 		omission := grader.Omission{File: "raft/persist.go", Function: o.function, Variable: o.variable}
-		omission.What.En = fmt.Sprintf("%s returns without %s %s.", o.function, o.verb, o.variable)
+		omission.Sentence = sentence.Sentence{ID: o.id, Args: []any{o.function, o.variable}}
 		if err := c.checkOmission(run, omission, 0, run.Virtual); (err == nil) != o.isTrue {
-			t.Errorf("%s Got the error %v, want the sentence to be %t", omission.What.En, err, o.isTrue)
+			t.Errorf("%+v: got the error %v", o, err)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func checkFirstLine(t *testing.T, d diagnosisCase, want string) {
 func TestASlowLoopIsFoundFromTheGoroutinesThatItStarts(t *testing.T) {
 	t.Parallel()
 	checkFirstLine(t, diagnosisCase{
-		run: "raft election/heartbeats", wantText: "has sent nothing",
+		run: "raft election/heartbeats", wantText: "sends-nothing",
 		files: folder("correct").with(
 			`time\.Sleep\(heartbeatInterval\)`, "time.Sleep(10 * heartbeatInterval)",
 			`reply := &AppendEntriesReply\{\}`, "if rf.killed() {\nreturn\n}\n$0"),
@@ -33,7 +33,7 @@ func TestASlowLoopIsFoundFromTheGoroutinesThatItStarts(t *testing.T) {
 func TestAKeptLockIsBlamedOnTheReturnOfItsOwnRequest(t *testing.T) {
 	t.Parallel()
 	checkFirstLine(t, diagnosisCase{
-		run: "kvraft service/old_leader", wantText: "Submit returns without releasing its lock",
+		run: "kvraft service/old_leader", wantText: `returns-with-lock\(\d+, Submit\)`,
 		files: checkout("kvraft2025").with(
 			`func \(rsm \*RSM\) Submit\(.*\{`,
 			"$0\nif _, leads := rsm.rf.GetState(); !leads {\nreturn rpc.ErrWrongLeader, nil\n}",
@@ -45,7 +45,7 @@ func TestAKeptLockIsBlamedOnTheReturnOfItsOwnRequest(t *testing.T) {
 func TestAFalseAnswerQuotesOnlyItsOwnRequest(t *testing.T) {
 	t.Parallel()
 	d := diagnosisCase{
-		run: "kvraft service/walk", wantText: "reports success although Raft has not delivered",
+		run: "kvraft service/walk", wantText: "succeeds-before-delivery",
 		files: checkout("kvraft2024").with(
 			`type Reply struct \{`, "$0\nWrongLeader bool",
 			`\*reply = d\.Reply`, "reply.Value = d.Reply.Value",
@@ -62,7 +62,7 @@ func TestAFalseAnswerQuotesOnlyItsOwnRequest(t *testing.T) {
 func TestTheCaseThatEndsAWaitIsTheOneThatRan(t *testing.T) {
 	t.Parallel()
 	d := diagnosisCase{
-		run: "kvraft service/walk", wantText: "reports success although Raft has not delivered",
+		run: "kvraft service/walk", wantText: "succeeds-before-delivery",
 		files: checkout("kvraft2024").with(
 			`index, term, leader := kv\.rf\.Start`, "reply.Err = OK\n$0",
 			`\*reply = <-w\.ch`, "select {\ncase *reply = <-w.ch:\ncase <-time.After(300 * time.Millisecond):\n"+
@@ -80,5 +80,6 @@ func TestAHandlerThatStartsAgainHasNotMissedItsResult(t *testing.T) {
 			"$0\nfor {\nrsm.try(req)\ntime.Sleep(200 * time.Millisecond)\n}\n}\n\n"+
 				"func (rsm *RSM) try(req any) (rpc.Err, any) {"),
 	}
-	checkText(t, briefReport(d.check(t), "en"), `\d+× since [\d.]+ s, the last time: Submit.*rsm\.rf\.Start`, `!never gets the result`)
+	checkText(t, briefReport(withIDs(d.check(t)), "en"),
+		`\d+× since [\d.]+ s, the last time: Submit.*rsm\.rf\.Start`, `!misses-result\(`)
 }

@@ -1,11 +1,7 @@
 package acceptance
 
 // This file verifies the sentences in which reports describe mistakes of a key/value service or its clients.
-//
-// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
-// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
-// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
-// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
+// sentences_test.go explains the entries of the lists.
 
 import (
 	"bytes"
@@ -20,7 +16,7 @@ import (
 
 // A clientCall is one operation of a client, such as a Get, as recorded in the trace.
 type clientCall struct {
-	client     int
+	client     clientID
 	name       string // the operation in lower case, such as "get"
 	key, value string
 	begin      *runEvent
@@ -36,7 +32,7 @@ func (r *failedRun) clientCalls() (calls []*clientCall) {
 		}
 		texts, _ := wire.ParseTexts(e.Data)
 		texts = append(texts, "", "") // pad, because an operation may have no key or no value
-		o := &clientCall{client: e.Node - r.servers, name: e.Name, key: texts[0], value: texts[1], begin: e}
+		o := &clientCall{client: clientID(e.Node - r.servers), name: e.Name, key: texts[0], value: texts[1], begin: e}
 		o.end = findFirst(r.events[e.position:], func(x *runEvent) bool { return x.Kind == sim.RecRespond && x.ID == e.ID })
 		o.requests = filter(r.requests(e.Node), func(m *rpcMessage) bool { return o.spans(m.runEvent) })
 		calls = append(calls, o)
@@ -52,7 +48,7 @@ func (o *clientCall) spans(e *runEvent) bool {
 // requireOperation returns the client's first operation that has the given name, such as "Get", and for which `match`
 // returns true. An empty name matches any operation. If there is none, the report's sentence is rejected as false,
 // with `what` in the error message.
-func (c *claim) requireOperation(client int, name, what string, match func(*clientCall) bool) *clientCall {
+func (c *claim) requireOperation(client clientID, name, what string, match func(*clientCall) bool) *clientCall {
 	o := findFirst(c.clientCalls(), func(o *clientCall) bool {
 		return o.client == client && (name == "" || o.name == strings.ToLower(name)) && match(o)
 	})
@@ -62,7 +58,7 @@ func (c *claim) requireOperation(client int, name, what string, match func(*clie
 
 // requireReplyToClient returns the reply that c.server sends to the client at c.time. The reply must exist, and must
 // belong to an operation with the given name, such as "Get".
-func (c *claim) requireReplyToClient(client int, name string) (reply *rpcMessage) {
+func (c *claim) requireReplyToClient(client clientID, name string) (reply *rpcMessage) {
 	c.requireOperation(client, name, "gets a reply at that time", func(o *clientCall) bool {
 		reply = findFirst(c.messages, func(m *rpcMessage) bool {
 			return m.Node == c.server && m.T == c.time && slices.Contains(o.requests, m.request)
@@ -90,7 +86,7 @@ func (c *claim) requireDataField(field string) {
 
 // requireReturn requires that the client's named operation ends at c.time with the error err. It returns the
 // operation.
-func (c *claim) requireReturn(client int, name, err string) *clientCall {
+func (c *claim) requireReturn(client clientID, name, err string) *clientCall {
 	return c.requireOperation(client, name, "returns "+err+" at that time", func(o *clientCall) bool {
 		return o.end != nil && o.end.T == c.time && bytes.Contains(o.end.Data, []byte(err))
 	})
@@ -144,38 +140,34 @@ func (c *claim) requireWaitingLeader() {
 // evidentSentences are the report sentences for mistakes that the grader can see directly in the failing run, without
 // repeating the run to record which source lines execute.
 var evidentSentences = []causeSentence{
-	{"clerk-result", "Client # returns NAME from NAME, but the last reply that it received was NAME.",
-		func(c *claim, client int, err, name, replied string) {
-			replies := c.receivedReplies(c.requireReturn(client, name, err))
-			c.require(replies != nil && err != replied, "it gets a reply with another error")
-			c.require(replies[len(replies)-1].field("Err").Text == strconv.Quote(replied), "the last reply is %s", replied)
-		}},
-	{"clerk-result", "Client # gives up and returns ErrMaybe from Put, without any reply. Requests sent: #.",
-		func(c *claim, client, sent int) {
-			o := c.requireReturn(client, "Put", "ErrMaybe")
-			puts := filter(o.requests, func(m *rpcMessage) bool { return m.method == "Put" })
-			c.require(len(puts) == sent && c.receivedReplies(o) == nil, "it sends %d requests, and gets no reply", sent)
-		}},
-	{"clerk-result", "Client # returns a value or version from Get that none of its replies contains.",
-		func(c *claim, client int) {
-			o := c.requireReturn(client, "Get", "")
-			texts, _ := wire.ParseTexts(o.end.Data)
-			for _, reply := range c.receivedReplies(o) {
-				sameVersion := reply.field("Version").Text == "" || uint64(reply.number("Version")) == o.end.Index
-				c.require(reply.field("Value").Text != strconv.Quote(texts[1]) || !sameVersion, "each reply differs")
-			}
-		}},
-	{"missing-maybe", "Client # sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
-		func(c *claim, client int) {
-			o := c.requireReturn(client, "Put", "ErrVersion")
-			puts := filter(o.requests, func(m *rpcMessage) bool { return m.method == "Put" })
-			c.require(len(puts) > 1, "it sends the Put more than once")
-			confirmed := slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
-				return slices.Contains(puts, m.request) && bytes.Contains(m.Data, []byte("OK"))
-			})
-			c.require(confirmed || slices.Contains(c.readsOf(o.key, o.begin.T), o.value), "the Put takes effect")
-		}},
-	{"refusal-returned", "Client # returns NAME from NAME, instead of trying again.", func(c *claim, client int, err, name string) {
+	{"clerk-result", "changes-error", func(c *claim, client clientID, err, name, replied string) {
+		replies := c.receivedReplies(c.requireReturn(client, name, err))
+		c.require(replies != nil && err != replied, "it gets a reply with another error")
+		c.require(replies[len(replies)-1].field("Err").Text == strconv.Quote(replied), "the last reply is %s", replied)
+	}},
+	{"clerk-result", "gives-up-without-reply", func(c *claim, client clientID, sent int) {
+		o := c.requireReturn(client, "Put", "ErrMaybe")
+		puts := filter(o.requests, func(m *rpcMessage) bool { return m.method == "Put" })
+		c.require(len(puts) == sent && c.receivedReplies(o) == nil, "it sends %d requests, and gets no reply", sent)
+	}},
+	{"clerk-result", "changes-value", func(c *claim, client clientID) {
+		o := c.requireReturn(client, "Get", "")
+		texts, _ := wire.ParseTexts(o.end.Data)
+		for _, reply := range c.receivedReplies(o) {
+			sameVersion := reply.field("Version").Text == "" || uint64(reply.number("Version")) == o.end.Index
+			c.require(reply.field("Value").Text != strconv.Quote(texts[1]) || !sameVersion, "each reply differs")
+		}
+	}},
+	{"missing-maybe", "hides-maybe", func(c *claim, client clientID) {
+		o := c.requireReturn(client, "Put", "ErrVersion")
+		puts := filter(o.requests, func(m *rpcMessage) bool { return m.method == "Put" })
+		c.require(len(puts) > 1, "it sends the Put more than once")
+		confirmed := slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
+			return slices.Contains(puts, m.request) && bytes.Contains(m.Data, []byte("OK"))
+		})
+		c.require(confirmed || slices.Contains(c.readsOf(o.key, o.begin.T), o.value), "the Put takes effect")
+	}},
+	{"refusal-returned", "returns-refusal", func(c *claim, client clientID, err, name string) {
 		c.requireReturn(client, name, err)
 	}},
 }
@@ -183,174 +175,145 @@ var evidentSentences = []causeSentence{
 // clientSentences describe the mistakes in a service that the grader finds only by repeating the run and recording the
 // executed lines.
 var clientSentences = []causeSentence{
-	{"not-restored", "Server # has saved a snapshot, but its service goes on without restoring it, and so lacks that state.",
-		(*claim).requireSavedSnapshot},
-	{"wrong-restore", "Server # restores a snapshot, but gets another state than the one in which the snapshot was made.",
-		(*claim).requireSavedSnapshot},
-	{"last-copy", "Server # removes the last copy of the key's value.", (*claim).requireStep},
-	{"late-write", "The group of server # hands the shard over, and then still writes to the key. Either the shard leaves " +
-		"too early, or the write comes too late.", (*claim).requireStep},
-	{"number-goes-back", "Server # goes back to the number of an older configuration.", (*claim).requireStep},
-	{"one-replica", "Server # changes the replicated state on its own, outside of the log.", (*claim).requireStep},
-	{"older-config", "Controller # replaces the current configuration by an older one.",
-		func(c *claim, _ int) {
-			c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecSend), func(e *runEvent) bool {
-				return e.T <= c.time && bytes.Contains(e.Data, []byte(`{"Num":`))
-			}), "it has sent a configuration")
-		}},
-	{"raft-silent", "Server # is the leader and calls Start, but Raft delivers nothing to its service in the last # s.",
-		func(c *claim, server, seconds int) {
-			c.require(c.leadsAt(c.time) && !c.isDeposed(c.time, c.end), "it is and stays the leader")
-			c.requireNoCommits(seconds, func(sender int) bool { return sender == server })
-		}},
-	{"raft-silent", "In the last # s, Raft delivers nothing to the service on any of the # servers that client # reaches.",
-		func(c *claim, seconds, servers, client int) {
-			from := c.end - sim.Time(seconds)*sim.Second
-			o := c.requireOperation(client, "", "waits all that time", func(o *clientCall) bool {
-				return o.end == nil && o.begin.T <= from
+	{"not-restored", "skips-restore", (*claim).requireSavedSnapshot},
+	{"wrong-restore", "restores-other-state", (*claim).requireSavedSnapshot},
+	{"last-copy", "removes-last-copy", (*claim).requireStep},
+	{"late-write", "writes-after-handover", (*claim).requireStep},
+	{"number-goes-back", "returns-to-old-number", (*claim).requireStep},
+	{"one-replica", "writes-outside-log", (*claim).requireStep},
+	{"older-config", "stores-older-config", func(c *claim, _ clientID) {
+		c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecSend), func(e *runEvent) bool {
+			return e.T <= c.time && bytes.Contains(e.Data, []byte(`{"Num":`))
+		}), "it has sent a configuration")
+	}},
+	{"raft-silent", "leader-gets-nothing", func(c *claim, server, seconds int) {
+		c.require(c.leadsAt(c.time) && !c.isDeposed(c.time, c.end), "it is and stays the leader")
+		c.requireNoCommits(seconds, func(sender int) bool { return sender == server })
+	}},
+	{"raft-silent", "no-server-gets-anything", func(c *claim, seconds wholeSeconds, servers int, client clientID) {
+		from := c.end - sim.Time(seconds)*sim.Second
+		o := c.requireOperation(client, "", "waits all that time", func(o *clientCall) bool {
+			return o.end == nil && o.begin.T <= from
+		})
+		reached := func(server int) bool {
+			return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool {
+				return m.Peer == server && m.T >= from && m.arrivedBy(c.end)
 			})
-			reached := func(server int) bool {
-				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool {
-					return m.Peer == server && m.T >= from && m.arrivedBy(c.end)
-				})
+		}
+		c.require(reached(c.server) && c.countServers(reached) == servers, "it reaches %d servers", servers)
+		c.requireNoCommits(int(seconds), reached)
+	}},
+	{"raft-silent", "handler-gets-nothing", func(c *claim, _ int, _ string, seconds int) {
+		c.requireWaitingLeader()
+		c.require(c.end-c.time >= sim.Time(seconds)*sim.Second, "it waits all that time")
+		c.require(!c.isDeposed(c.time, c.end), "it stays the leader")
+	}},
+	{"result-missed", "misses-result", func(c *claim, _ int, _ string) { c.requireWaitingLeader() }},
+	{"submit-waits", "waits-while-deposed", func(c *claim, _ int, _ string) {
+		c.requireWaitingLeader()
+		c.require(c.isDeposed(c.time, c.end), "it stops being the leader")
+	}},
+	{"foreign-result", "returns-while-deposed", func(c *claim, _ int, _ string) {
+		c.requireHandler("outlasts its leadership", func(begin, end *runEvent) bool {
+			return end != nil && end.T == c.time && c.isDeposed(begin.T, end.T)
+		})
+	}},
+	{"foreign-result", "woken-by-other-entry", func(c *claim, _ int, _ string) {
+		c.requireHandler("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
+	}},
+	{"no-reply", "returns-before-reply", func(c *claim, client clientID, name string) {
+		c.requireOperation(client, name, "returns at that time without a reply", func(o *clientCall) bool {
+			return o.end != nil && o.end.T == c.time && !slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), o.spans)
+		})
+	}},
+	{"applied-twice", "appends-twice", func(c *claim, _ int, client clientID, field string) {
+		c.requireDataField(field)
+		c.requireOperation(client, "Append", "shows twice in a later Get", func(o *clientCall) bool {
+			return o.begin.T <= c.time && slices.ContainsFunc(c.readsOf(o.key, c.time), func(value string) bool {
+				return strings.Count(value, o.value) > 1
+			})
+		})
+	}},
+	{"same-numbers", "reuses-numbers", func(c *claim, client clientID, name, a, b, otherName string, otherClient clientID) {
+		o := c.requireOperation(client, name, "sends its first request at that time", func(o *clientCall) bool {
+			return o.requests != nil && o.requests[0].T == c.time
+		})
+		c.requireOperation(otherClient, otherName, "has the same numbers", func(other *clientCall) bool {
+			same := func(field string) bool {
+				return o.requests[0].field(field).Kind != "" &&
+					o.requests[0].field(field).Text == other.requests[0].field(field).Text
 			}
-			c.require(reached(c.server) && c.countServers(reached) == servers, "it reaches %d servers", servers)
-			c.requireNoCommits(seconds, reached)
-		}},
-	{"raft-silent", "Server # calls Start in NAME and stays the leader, but Raft delivers nothing to its service in the last # s.",
-		func(c *claim, _ int, _ string, seconds int) {
-			c.requireWaitingLeader()
-			c.require(c.end-c.time >= sim.Time(seconds)*sim.Second, "it waits all that time")
-			c.require(!c.isDeposed(c.time, c.end), "it stays the leader")
-		}},
-	{"result-missed", "Server # calls Start in NAME, and Raft delivers the entry, but NAME never gets the result.",
-		func(c *claim, _ int, _, _ string) { c.requireWaitingLeader() }},
-	{"submit-waits", "Server # stops being the leader while NAME waits, and NAME keeps waiting.",
-		func(c *claim, _ int, _, _ string) {
-			c.requireWaitingLeader()
-			c.require(c.isDeposed(c.time, c.end), "it stops being the leader")
-		}},
-	{"foreign-result", "Server # stops being the leader while NAME waits, and then NAME still returns a result. " +
-		"Raft has delivered other entries, but not its command.",
-		func(c *claim, _ int, _, _ string) {
-			c.requireHandler("outlasts its leadership", func(begin, end *runEvent) bool {
-				return end != nil && end.T == c.time && c.isDeposed(begin.T, end.T)
-			})
-		}},
-	{"foreign-result", "On server #, NAME is woken by the entry of another request, so it returns another result than its own.",
-		func(c *claim, _ int, _ string) {
-			c.requireHandler("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
-		}},
-	{"no-reply", "Client # returns from NAME before any reply has arrived.",
-		func(c *claim, client int, name string) {
-			c.requireOperation(client, name, "returns at that time without a reply", func(o *clientCall) bool {
-				return o.end != nil && o.end.T == c.time && !slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), o.spans)
-			})
-		}},
-	{"applied-twice", "Server # applies an Append of client # to NAME a second time.",
-		func(c *claim, _, client int, field string) {
-			c.requireDataField(field)
-			c.requireOperation(client, "Append", "shows twice in a later Get", func(o *clientCall) bool {
-				return o.begin.T <= c.time && slices.ContainsFunc(c.readsOf(o.key, c.time), func(value string) bool {
-					return strings.Count(value, o.value) > 1
-				})
-			})
-		}},
-	{"same-numbers", "Client # sends NAME with the same NAME and NAME as another operation, NAME of client #.",
-		func(c *claim, client int, name, a, b, otherName string, otherClient int) {
-			o := c.requireOperation(client, name, "sends its first request at that time", func(o *clientCall) bool {
-				return o.requests != nil && o.requests[0].T == c.time
-			})
-			c.requireOperation(otherClient, otherName, "has the same numbers", func(other *clientCall) bool {
-				same := func(field string) bool {
-					return o.requests[0].field(field).Kind != "" &&
-						o.requests[0].field(field).Text == other.requests[0].field(field).Text
-				}
-				return other.begin != o.begin && other.requests != nil && same(a) && same(b)
-			})
-		}},
-	{"not-started", "Server # answers this request of client #'s NAME without calling Start.",
-		func(c *claim, _, client int, name string) {
-			reply := c.requireReplyToClient(client, name)
-			// Calling Start would make the server save its log. So if the request is the server's last input before
-			// the reply, there must be no save between the two. The kinds below RecSend are inputs, such as a message
-			// or a timer.
-			before := findLast(c.events[:reply.position], func(e *runEvent) bool {
-				return e.Node == c.server && (e.Kind < sim.RecSend || e.Kind == sim.RecSave)
-			})
-			arrival := findLast(c.events[:reply.position], func(e *runEvent) bool {
-				return e.Node == c.server && e.Kind < sim.RecSend
-			})
-			c.require(arrival.ID != reply.request.ID || before == arrival, "the request adds nothing to the saved log")
-		}},
-	{"not-awaited", "Server # calls Start for a request, and NAME reports success although Raft has not delivered that command.",
-		func(c *claim, _ int, _ string) {
-			c.requireHandler("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
-		}},
-	{"result-missed", "Server # calls Start in NAME, and Raft delivers the entry, but NAME waits on and gives up. " +
-		"Each retry ends in the same way.",
-		func(c *claim, _ int, _, _ string) {
-			c.require(c.leadsAt(c.time), "the server is the leader")
-			c.requireHandler("it answers late", func(begin, end *runEvent) bool {
-				return begin.T <= c.time && end != nil && end.T >= c.time+50*sim.Millisecond
-			})
-		}},
-	{"applier-stops", "On server #, the goroutine that reads applyCh ends, so the server applies nothing more.",
-		(*claim).requireLastLife},
-	{"applier-stops", "On server #, the goroutine that reads applyCh blocks for good, so the server applies nothing more.",
-		(*claim).requireLastLife},
-	{"commands-differ", "On server #, Raft delivers another command at an index than it did before on server #.",
-		(*claim).requireTwoServers},
-	{"entry-shared", "Server # stores a map of a log entry without copying it, so later writes change the entry in Raft's log. " +
-		"Afterwards, Raft delivers the changed entry on server #.", (*claim).requireTwoServers},
-	{"lock-freed", "Client #'s NAME overwrites the value with which client # holds the lock. Client # then gets the lock too.",
-		func(c *claim, client int, method string, holder, rival int) {
-			c.requireOperation(client, "", "sends a request at that time", func(o *clientCall) bool {
-				return (o.name == "release") == (method == "Release") &&
-					slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return m.T == c.time })
-			})
-			c.requireOperation(holder, "Acquire", "has returned", func(o *clientCall) bool { return o.end != nil })
-			c.require(client != holder, "another client holds the lock")
-			c.requireOperation(rival, "Acquire", "returns later", func(o *clientCall) bool { return o.end != nil && o.end.T > c.time })
-		}},
-	{"lease-cut-short", "Client #'s Acquire overwrites the value with which client # holds the lock. " +
-		"It first received that value SECONDS s earlier, but a lease lasts # s.",
-		func(c *claim, client, holder int, waited string, lease int) {
-			c.requireWriteOfLock(client, "Acquire")
-			read := findLast(c.messages, func(m *rpcMessage) bool {
-				return m.Peer == c.server && m.arrivedBy(c.time) && len(valueIn(m.fields)) > len(`""`)
-			})
-			c.require(read != nil, "it has read a value")
-			value := valueIn(read.fields)
-			c.requireOperation(holder, "Acquire", "has written that value", func(o *clientCall) bool {
-				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return valueIn(m.fields) == value })
-			})
+			return other.begin != o.begin && other.requests != nil && same(a) && same(b)
+		})
+	}},
+	{"not-started", "answers-without-start", func(c *claim, _ int, client clientID, name string) {
+		reply := c.requireReplyToClient(client, name)
+		// Calling Start would make the server save its log. So if the request is the server's last input before
+		// the reply, there must be no save between the two. The kinds below RecSend are inputs, such as a message
+		// or a timer.
+		before := findLast(c.events[:reply.position], func(e *runEvent) bool {
+			return e.Node == c.server && (e.Kind < sim.RecSend || e.Kind == sim.RecSave)
+		})
+		arrival := findLast(c.events[:reply.position], func(e *runEvent) bool {
+			return e.Node == c.server && e.Kind < sim.RecSend
+		})
+		c.require(arrival.ID != reply.request.ID || before == arrival, "the request adds nothing to the saved log")
+	}},
+	{"not-awaited", "succeeds-before-delivery", func(c *claim, _ int, _ string) {
+		c.requireHandler("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
+	}},
+	{"result-missed", "misses-result-and-gives-up", func(c *claim, _ int, _ string) {
+		c.require(c.leadsAt(c.time), "the server is the leader")
+		c.requireHandler("it answers late", func(begin, end *runEvent) bool {
+			return begin.T <= c.time && end != nil && end.T >= c.time+50*sim.Millisecond
+		})
+	}},
+	{"applier-stops", "applier-ends", (*claim).requireLastLife},
+	{"applier-stops", "applier-blocks", (*claim).requireLastLife},
+	{"commands-differ", "delivers-other-command", (*claim).requireTwoServers},
+	{"entry-shared", "shares-entry-map", (*claim).requireTwoServers},
+	{"lock-freed", "overwrites-lock", func(c *claim, client clientID, method string, holder, rival clientID) {
+		c.requireOperation(client, "", "sends a request at that time", func(o *clientCall) bool {
+			return (o.name == "release") == (method == "Release") &&
+				slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return m.T == c.time })
+		})
+		c.requireOperation(holder, "Acquire", "has returned", func(o *clientCall) bool { return o.end != nil })
+		c.require(client != holder, "another client holds the lock")
+		c.requireOperation(rival, "Acquire", "returns later", func(o *clientCall) bool { return o.end != nil && o.end.T > c.time })
+	}},
+	{"lease-cut-short", "overwrites-lease", func(c *claim, client, holder clientID, waited string, lease int) {
+		c.requireWriteOfLock(client, "Acquire")
+		read := findLast(c.messages, func(m *rpcMessage) bool {
+			return m.Peer == c.server && m.arrivedBy(c.time) && len(valueIn(m.fields)) > len(`""`)
+		})
+		c.require(read != nil, "it has read a value")
+		value := valueIn(read.fields)
+		c.requireOperation(holder, "Acquire", "has written that value", func(o *clientCall) bool {
+			return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return valueIn(m.fields) == value })
+		})
 
-			seconds, _ := strconv.ParseFloat(waited, 64)
-			received := c.time - sim.Time(seconds*float64(sim.Second))
-			hasValueBy := func(t sim.Time) bool {
-				return slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
-					return m.Peer == c.server && m.arrivedBy(t) && valueIn(m.fields) == value
-				})
-			}
-			c.require(hasValueBy(received+sim.Millisecond), "it has received the value by then")
-			c.require(!hasValueBy(received-sim.Millisecond), "it has not received the value earlier")
-			c.require(lease == 2 && seconds < 2, "that is less than the handout's lease")
-		}},
-	{"token-erased", "Client #'s Release stores an empty value under the lock's key. " +
-		"The next write is that of client #'s Acquire.",
-		func(c *claim, client, next int) {
-			c.require(valueIn(c.requireWriteOfLock(client, "Release").fields) == `""`, "the value is empty")
-			c.requireOperation(next, "Acquire", "returns later", func(o *clientCall) bool { return o.end != nil && o.end.T > c.time })
-		}},
-	{"version-ignored", "Server # answers OK to two different Puts for version # of the lock's key.",
-		func(c *claim, _, version int) {
-			accepted := filter(c.messages, func(m *rpcMessage) bool {
-				return m.request != nil && m.request.method == "Put" && m.request.number("Version") == version &&
-					m.field("Err").Text == `"OK"`
+		seconds, _ := strconv.ParseFloat(waited, 64)
+		received := c.time - sim.Time(seconds*float64(sim.Second))
+		hasValueBy := func(t sim.Time) bool {
+			return slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
+				return m.Peer == c.server && m.arrivedBy(t) && valueIn(m.fields) == value
 			})
-			c.require(len(accepted) > 1, "it accepts two such Puts")
-		}},
+		}
+		c.require(hasValueBy(received+sim.Millisecond), "it has received the value by then")
+		c.require(!hasValueBy(received-sim.Millisecond), "it has not received the value earlier")
+		c.require(lease == 2 && seconds < 2, "that is less than the handout's lease")
+	}},
+	{"token-erased", "erases-token", func(c *claim, client, next clientID) {
+		c.require(valueIn(c.requireWriteOfLock(client, "Release").fields) == `""`, "the value is empty")
+		c.requireOperation(next, "Acquire", "returns later", func(o *clientCall) bool { return o.end != nil && o.end.T > c.time })
+	}},
+	{"version-ignored", "accepts-version-twice", func(c *claim, _, version int) {
+		accepted := filter(c.messages, func(m *rpcMessage) bool {
+			return m.request != nil && m.request.method == "Put" && m.request.number("Version") == version &&
+				m.field("Err").Text == `"OK"`
+		})
+		c.require(len(accepted) > 1, "it accepts two such Puts")
+	}},
 }
 
 // requireNoCommits requires that the heartbeats of the chosen servers all have one commit index in the last seconds.
@@ -380,7 +343,7 @@ func valueIn(fields []payload.Field) string {
 }
 
 // requireWriteOfLock returns the request that a client's Acquire or Release sends at c.time.
-func (c *claim) requireWriteOfLock(client int, name string) (request *rpcMessage) {
+func (c *claim) requireWriteOfLock(client clientID, name string) (request *rpcMessage) {
 	c.requireOperation(client, name, "sends a request at that time", func(o *clientCall) bool {
 		request = findFirst(o.requests, func(m *rpcMessage) bool { return m.T == c.time })
 		return request != nil

@@ -1,36 +1,28 @@
 package acceptance
 
 // This file checks that failure reports tell the truth when they describe a mistake with persistence.
-//
-// Each element of diskSentences has the name of a diagnosis rule, a sentence pattern, and a function that checks the
-// sentence against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for
-// text. The function receives these values in order, after the argument c. c holds the run, and the server and time
-// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
+// sentences_test.go explains the entries of the list.
 //
 // An event's `position` is its index in the run. c.disk(server, position) is the last state that the server saved
 // before that event.
 
 import (
+	"fmt"
 	"slices"
 
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim"
-)
-
-// Endings that several sentences share.
-const (
-	hadWhenSaved = ", which it had when it last saved its state."
-	hadBefore    = ", which it had before a crash."
-	lostInCrash  = ", and loses it in a crash at SECONDS s."
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // diskSentences describe mistakes in saving and restoring state.
 var diskSentences = []causeSentence{
-	{"vote-unsaved", "Server # votes for server # in term #, but it has not saved this vote.", func(c *claim, server, candidate, term int) {
+	{"vote-unsaved", "votes-unsaved", func(c *claim, server, candidate, term int) {
 		reply := c.requireVoteReply(candidate, true)
 		c.require(reply.request.term() == term, "the vote is for that term")
 		c.require(!hasVote(candidate, term)(c.disk(server, reply.position), nil), "its disk lacks the vote")
 	}},
-	{"term-unsaved", "Server # sends a message in term #, but it has not saved that term.", func(c *claim, server, term int) {
+	{"term-unsaved", "sends-unsaved-term", func(c *claim, server, term int) {
 		m := findFirst(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.T == c.time })
 		c.require(m != nil, "the server sends a message at that time")
 		// A server can enter a term and leave it again while it handles a single event. Its recorded variables then
@@ -42,106 +34,99 @@ var diskSentences = []causeSentence{
 		c.require(inTerm || named, "it is in that term")
 		c.require(c.disk(server, m.position).term < term, "its disk has an older term")
 	}},
-	{"vote-forgotten", "Server # has voted for server # in term #, but now it saves that term without the vote.",
-		func(c *claim, server, candidate, term int) {
-			vote := c.findVote(server, candidate, term)
-			c.require(vote != nil && vote.T <= c.time, "it has given that vote")
-			c.requireSave(func(_, now *serverState) bool { return now.term == term && now.vote != candidate })
-		}},
-	{"entry-unsaved", "Server # confirms entry # to server #, but its saved log doesn't have that entry.",
-		func(c *claim, server, index, leader int) {
-			reply := c.requireReply(func(m *rpcMessage) bool {
-				return m.Peer == leader && m.accepts() && m.request.log().has(index)
-			})
-			c.require(c.disk(server, reply.position).lacksOnDisk(index, reply.request.log().at(index)),
-				"its disk lacks the entry")
-		}},
-	{"entry-dropped", "Server # removes entry # from its saved log, although the entry doesn't conflict with the leader's log.",
-		func(c *claim, _, index int) {
-			old, now := c.requireSave(func(old, now *serverState) bool {
-				return old.has(index) && now.lacksOnDisk(index, old.at(index))
-			})
-			c.requireLeaderHas(now.term, index, old.at(index))
-		}},
-	{"entry-dropped", "Server # removes entry # from its saved log, although a server has already applied that entry.",
-		func(c *claim, _, index int) {
-			old, _ := c.requireSave(func(old, now *serverState) bool {
-				return old.has(index) && now.lacksOnDisk(index, old.at(index))
-			})
-			c.require(slices.ContainsFunc(c.events, func(e *runEvent) bool {
-				return e.Kind == sim.RecApply && e.T <= c.time && commandIn(e) == old.at(index).command
-			}), "a server has applied the entry")
-		}},
-	{"applied-early", "Server # applies entry #, but # of the # servers don't have it in their saved logs.",
-		func(c *claim, _, index, without, servers int) {
-			apply := c.requireApply(index)
-			found := c.countServers(func(s int) bool {
-				return c.disk(s, apply.position).lacksOnDisk(index, serverEntry{command: commandIn(apply)})
-			})
-			c.require(found == without && servers == c.servers, "that many lack it: %d of %d do", found, c.servers)
-			c.require(!c.isMajority(servers-without), "the others are no majority")
-		}},
-	{"log-gap", "Server # saves a state in which entry # is neither in the log nor in the snapshot.", func(c *claim, _, index int) {
+	{"vote-forgotten", "saves-without-vote", func(c *claim, server, candidate, term int) {
+		vote := c.findVote(server, candidate, term)
+		c.require(vote != nil && vote.T <= c.time, "it has given that vote")
+		c.requireSave(func(_, now *serverState) bool { return now.term == term && now.vote != candidate })
+	}},
+	{"entry-unsaved", "confirms-unsaved-entry", func(c *claim, server, index, leader int) {
+		reply := c.requireReply(func(m *rpcMessage) bool {
+			return m.Peer == leader && m.accepts() && m.request.log().has(index)
+		})
+		c.require(c.disk(server, reply.position).lacksOnDisk(index, reply.request.log().at(index)),
+			"its disk lacks the entry")
+	}},
+	{"entry-dropped", "removes-saved-entry", func(c *claim, _, index int) {
+		old, now := c.requireSave(func(old, now *serverState) bool {
+			return old.has(index) && now.lacksOnDisk(index, old.at(index))
+		})
+		c.requireLeaderHas(now.term, index, old.at(index))
+	}},
+	{"entry-dropped", "removes-applied-entry", func(c *claim, _, index int) {
+		old, _ := c.requireSave(func(old, now *serverState) bool {
+			return old.has(index) && now.lacksOnDisk(index, old.at(index))
+		})
+		c.require(slices.ContainsFunc(c.events, func(e *runEvent) bool {
+			return e.Kind == sim.RecApply && e.T <= c.time && commandIn(e) == old.at(index).command
+		}), "a server has applied the entry")
+	}},
+	{"applied-early", "applies-unsaved-entry", func(c *claim, _, index, without, servers int) {
+		apply := c.requireApply(index)
+		found := c.countServers(func(s int) bool {
+			return c.disk(s, apply.position).lacksOnDisk(index, serverEntry{command: commandIn(apply)})
+		})
+		c.require(found == without && servers == c.servers, "that many lack it: %d of %d do", found, c.servers)
+		c.require(!c.isMajority(servers-without), "the others are no majority")
+	}},
+	{"log-gap", "saves-gap", func(c *claim, _, index int) {
 		entry := c.appliedEntry(index)
 		c.require(entry.term != 0, "there is such an entry")
 		c.requireSave(func(_, now *serverState) bool { return now.lacksOnDisk(index, entry) })
 	}},
-	{"log-gap", "Server # saves a log that begins after index #, with DATA as its snapshot.", func(c *claim, _, base int, data string) {
+	{"log-gap", "saves-wrong-snapshot", func(c *claim, _, base int, data snapshotPhrase) {
 		c.requireSave(func(_, now *serverState) bool {
-			return now.base == base && describesSnapshot(data, now.snapshot) && snapshotIndex(now.snapshot) < base
+			return now.base == base && data.describes(now.snapshot) && snapshotIndex(now.snapshot) < base
 		})
 	}},
 
-	{"term-lost", "Server # restarts without term #" + hadWhenSaved, func(c *claim, _, term int) {
+	{"term-lost", "restarts-without-saved+term", func(c *claim, _, term int) {
 		c.requireNotRestored(hasTerm(term))
 	}},
-	{"term-lost", "Server # restarts without term #" + hadBefore, func(c *claim, _, term int) {
+	{"term-lost", "restarts-without+term", func(c *claim, _, term int) {
 		c.requireLostInRestart(hasTerm(term))
 	}},
-	{"term-lost", "Server # doesn't save term #" + lostInCrash, func(c *claim, _, term int, crash string) {
+	{"term-lost", "loses-unsaved+term", func(c *claim, _, term int, crash string) {
 		c.requireNotSaved(hasTerm(term), crash)
 	}},
-	{"vote-lost", "Server # restarts without its vote for server # in term #" + hadWhenSaved, func(c *claim, _, candidate, term int) {
+	{"vote-lost", "restarts-without-saved+vote", func(c *claim, _, candidate, term int) {
 		c.requireNotRestored(hasVote(candidate, term))
 	}},
-	{"vote-lost", "Server # restarts without its vote for server # in term #" + hadBefore, func(c *claim, _, candidate, term int) {
+	{"vote-lost", "restarts-without+vote", func(c *claim, _, candidate, term int) {
 		c.requireLostInRestart(hasVote(candidate, term))
 	}},
-	{"vote-lost", "Server # doesn't save its vote for server # in term #" + lostInCrash,
-		func(c *claim, _, candidate, term int, crash string) {
-			c.requireNotSaved(hasVote(candidate, term), crash)
-		}},
-	{"entry-lost", "Server # restarts without entry #" + hadWhenSaved, func(c *claim, _, index int) {
+	{"vote-lost", "loses-unsaved+vote", func(c *claim, _, candidate, term int, crash string) {
+		c.requireNotSaved(hasVote(candidate, term), crash)
+	}},
+	{"entry-lost", "restarts-without-saved+entry", func(c *claim, _, index int) {
 		c.requireNotRestored(hasEntry(index))
 	}},
-	{"entry-lost", "Server # restarts without entry #" + hadBefore, func(c *claim, _, index int) {
+	{"entry-lost", "restarts-without+entry", func(c *claim, _, index int) {
 		c.requireLostInRestart(hasEntry(index))
 	}},
-	{"entry-lost", "Server # doesn't save entry #" + lostInCrash, func(c *claim, _, index int, crash string) {
+	{"entry-lost", "loses-unsaved+entry", func(c *claim, _, index int, crash string) {
 		c.requireNotSaved(hasEntry(index), crash)
 	}},
-	{"wrong-snapshot", "Server # restarts without its snapshot's index #" + hadWhenSaved, func(c *claim, _, index int) {
+	{"wrong-snapshot", "restarts-without-saved+snapshot-index", func(c *claim, _, index int) {
 		c.requireNotRestored(hasSnapshot(index))
 	}},
-	{"wrong-snapshot", "Server # restarts without its snapshot's index #" + hadBefore, func(c *claim, _, index int) {
+	{"wrong-snapshot", "restarts-without+snapshot-index", func(c *claim, _, index int) {
 		c.requireLostInRestart(hasSnapshot(index))
 	}},
-	{"wrong-snapshot", "Server # doesn't save its snapshot's index #" + lostInCrash, func(c *claim, _, index int, crash string) {
+	{"wrong-snapshot", "loses-unsaved+snapshot-index", func(c *claim, _, index int, crash string) {
 		c.requireNotSaved(hasSnapshot(index), crash)
 	}},
-	{"follower-commit", "Server # restarts with NAME at #, but no leader has committed that entry.",
-		func(c *claim, _ int, variable string, index int) {
-			c.requireRestart()
-			now := c.currentState()
-			c.require(now.number(variable) == index && now.commit == index && now.has(index), "it has committed that entry")
-			c.require(!c.committedByLeader(index, now.at(index).term, c.time), "no leader has committed the entry")
-		}},
+	{"follower-commit", "restarts-committed", func(c *claim, _ int, variable string, index int) {
+		c.requireRestart()
+		now := c.currentState()
+		c.require(now.number(variable) == index && now.commit == index && now.has(index), "it has committed that entry")
+		c.require(!c.committedByLeader(index, now.at(index).term, c.time), "no leader has committed the entry")
+	}},
 
-	{"wrong-snapshot", "Server # sends DATA as the snapshot up to index #.", func(c *claim, _ int, data string, index int) {
+	{"wrong-snapshot", "sends-wrong-snapshot", func(c *claim, _ int, data snapshotPhrase, index int) {
 		c.requireWrongSnapshotSent(data, index)
 	}},
-	{"wrong-snapshot", "Server # sends DATA as the snapshot up to index #. It restarted at SECONDS s.",
-		func(c *claim, server int, data string, index int, restart string) {
+	{"wrong-snapshot", "sends-wrong-snapshot+restarted-at",
+		func(c *claim, server int, data snapshotPhrase, index int, restart string) {
 			c.requireWrongSnapshotSent(data, index)
 			// The ID of a boot event counts the server's starts, so ID > 1 means a restart.
 			c.require(slices.ContainsFunc(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool {
@@ -229,14 +214,34 @@ func (c *claim) requireNotSaved(kept stateCheck, seconds string) {
 		"it has that at that time")
 }
 
-func (c *claim) requireWrongSnapshotSent(data string, index int) {
+func (c *claim) requireWrongSnapshotSent(data snapshotPhrase, index int) {
 	c.requireRequest(func(m *rpcMessage) bool {
 		return m.method == "InstallSnapshot" && m.index() == index && isWrongSnapshot(data, m.snapshot(), index)
 	})
 }
 
-// isWrongSnapshot reports whether `data` fits the description in `words`, such as "empty data", and is not the
-// snapshot that ends at the given log index.
-func isWrongSnapshot(words string, data []byte, index int) bool {
-	return describesSnapshot(words, data) && snapshotIndex(data) != index
+// A snapshotPhrase is the part of a sentence that describes the bytes of a snapshot, such as "empty data".
+type snapshotPhrase sentence.Sentence
+
+// snapshotChecks holds the check of each snapshotPhrase, by its ID.
+var snapshotChecks = map[string]func(p snapshotPhrase, data []byte) bool{
+	"empty-data":   func(_ snapshotPhrase, data []byte) bool { return len(data) == 0 },
+	"foreign-data": func(_ snapshotPhrase, data []byte) bool { return isForeignSnapshot(data) },
+	"data-for-index": func(p snapshotPhrase, data []byte) bool {
+		digest, err := wire.ParseDigest(data)
+		return len(data) > 0 && err == nil && fmt.Sprint(p.Args...) == fmt.Sprint(digest.Index)
+	},
+}
+
+func (p snapshotPhrase) describes(data []byte) bool { return snapshotChecks[p.ID](p, data) }
+
+// isForeignSnapshot reports whether a snapshot has bytes that the test's service can't have produced.
+func isForeignSnapshot(data []byte) bool {
+	_, err := wire.ParseDigest(data)
+	return len(data) > 0 && err != nil
+}
+
+// isWrongSnapshot reports whether `data` fits the phrase, and is not the snapshot that ends at the given log index.
+func isWrongSnapshot(p snapshotPhrase, data []byte, index int) bool {
+	return p.describes(data) && snapshotIndex(data) != index
 }

@@ -1,11 +1,7 @@
 package acceptance
 
 // This file checks that failure reports tell the truth when they describe a mistake in an election.
-//
-// Each element of electionSentences has the name of a diagnosis rule, a sentence pattern, and a function that checks
-// the sentence against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand
-// for text. The function receives these values in order, after the argument c. c holds the run, and the server and
-// time that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
+// sentences_test.go explains the entries of the list.
 
 import (
 	"slices"
@@ -13,101 +9,89 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-const bothLogsEnd = " The candidate's log ends with entry # of term #, and its own with entry # of term #."
-
 // electionSentences describe mistakes with terms, votes and leadership.
 var electionSentences = []causeSentence{
-	{"term-falls", "Server # lowers its term from # to #.", func(c *claim, _, from, to int) {
+	{"term-falls", "lowers-term", func(c *claim, _, from, to int) {
 		c.requireChange("lowers its term", func(old, now *serverState) bool {
 			return old.term == from && now.term == to && to < from
 		})
 	}},
-	{"old-request", "Server # is in term #, but it accepts server #'s NAME of term #.",
-		func(c *claim, _, own, leader int, method string, term int) {
-			reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.method == method && m.accepts() })
-			c.require(reply.request.term() == term && term < own, "the request has that earlier term")
-			c.requireStateInHandler(reply, "is in that term", func(s *serverState) bool { return s.term == own })
-		}},
-	{"term-ignored", "Server # handles server #'s NAME of term #, but it stays in term #.",
-		func(c *claim, _, peer int, method string, term, own int) {
-			c.requireReply(func(m *rpcMessage) bool { return m.Peer == peer && m.method == method && m.request.term() == term })
-			c.require(c.currentState().term == own && own < term, "it is still in that earlier term")
-		}},
-	{"term-ignored", "Server # is in term #, but its reply to NAME says term #.", func(c *claim, _, own int, method string, said int) {
+	{"old-request", "accepts-old-term", func(c *claim, _, own, leader int, method string, term int) {
+		reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.method == method && m.accepts() })
+		c.require(reply.request.term() == term && term < own, "the request has that earlier term")
+		c.requireStateInHandler(reply, "is in that term", func(s *serverState) bool { return s.term == own })
+	}},
+	{"term-ignored", "ignores-request-term", func(c *claim, _, peer int, method string, term, own int) {
+		c.requireReply(func(m *rpcMessage) bool { return m.Peer == peer && m.method == method && m.request.term() == term })
+		c.require(c.currentState().term == own && own < term, "it is still in that earlier term")
+	}},
+	{"term-ignored", "replies-with-old-term", func(c *claim, _, own int, method string, said int) {
 		reply := c.requireReply(func(m *rpcMessage) bool { return m.method == method && m.term() == said })
 		c.requireStateInHandler(reply, "is in that later term", func(s *serverState) bool { return s.term == own && said < own })
 	}},
-	{"term-ignored", "Server # gets a reply to NAME with term #, but it stays in term #.",
-		func(c *claim, server int, method string, term, own int) {
-			c.requireReplyArrival(func(m *rpcMessage) bool { return m.method == method && m.term() == term })
-			c.require(c.state(server, c.time+maxDelay).term == own && own < term, "it is still in that earlier term")
-		}},
-	{"steps-down", "Server # leads term #, sends NAME to itself, and steps down.", func(c *claim, server, term int, method string) {
+	{"term-ignored", "ignores-reply-term", func(c *claim, server int, method string, term, own int) {
+		c.requireReplyArrival(func(m *rpcMessage) bool { return m.method == method && m.term() == term })
+		c.require(c.state(server, c.time+maxDelay).term == own && own < term, "it is still in that earlier term")
+	}},
+	{"steps-down", "deposes-itself", func(c *claim, server, term int, method string) {
 		c.requireStepDown(term)
 		c.require(slices.ContainsFunc(c.requests(server), func(m *rpcMessage) bool {
 			return m.Peer == server && m.method == method && m.arrivedBy(c.time) && m.arrivals[0] >= c.time-maxDelay
 		}), "it has just got that request from itself")
 	}},
-	{"steps-down", "Server # stops leading term #, but stays in that term.",
-		func(c *claim, _, term int) { c.requireStepDown(term) }},
+	{"steps-down", "steps-down-in-term", func(c *claim, _, term int) { c.requireStepDown(term) }},
 
-	{"not-elected", "Server # restarts, and at once calls itself leader of term #.", func(c *claim, _, term int) {
+	{"not-elected", "leads-after-restart", func(c *claim, _, term int) {
 		c.requireLeaderStatus(term)
 		c.requireRestart()
 	}},
-	{"not-elected", "Server # goes from term # to term #, and still calls itself leader.", func(c *claim, server, from, to int) {
+	{"not-elected", "leads-next-term", func(c *claim, server, from, to int) {
 		status := c.requireLeaderStatus(to)
 		before := findLast(c.eventsOf(server, sim.RecObserve), func(e *runEvent) bool { return e.position < status.position })
 		c.require(before != nil && before.leads(from) && from != to, "it has led the other term until then")
 		c.require(!c.hasWon(server, to, c.time), "it lacks a majority in the new term")
 	}},
-	{"not-elected", "Server # calls itself leader of term # with the votes of at most # of # servers.",
-		func(c *claim, server, term, votes, servers int) {
-			c.requireLeaderStatus(term)
-			c.requireVotes(term, votes, servers)
-			c.require(!c.isMajority(votes), "these are too few")
-		}},
-	{"old-vote", "Server # gets server #'s vote for term # in term #. It then leads that term without a majority.",
-		func(c *claim, server, voter, old, term int) {
-			c.requireReplyArrival(func(m *rpcMessage) bool {
-				return m.Node == voter && m.isVoteRPC() && m.accepts() && m.request.term() == old
-			})
-			c.require(c.currentState().term == term && old < term, "it is in that later term")
-			leads := c.leaderStatus(server, term)
-			c.require(leads != nil && leads.T >= c.time, "it then begins to lead")
-			c.require(!c.hasWon(server, term, leads.T), "it lacks a majority")
-		}},
-	{"not-leader", "Server # sends NAME with term #, although it has not won the election of that term.",
-		func(c *claim, server int, method string, term int) {
-			c.requireRequest(func(m *rpcMessage) bool { return m.fromLeader() && m.method == method && m.term() == term })
-			c.require(!c.hasWon(server, term, c.time), "it lacks a majority")
-		}},
-	{"votes-ignored", "Server # has the votes of # of # servers in term #, but it doesn't become leader.",
-		func(c *claim, server, votes, servers, term int) {
-			c.requireVotes(term, votes, servers)
-			status := findLast(c.eventsOf(server, sim.RecObserve), func(e *runEvent) bool { return e.T <= c.time })
-			c.require(c.isMajority(votes) && status != nil && int(status.Status.Term) <= term,
-				"it has a majority before the term ends")
-			c.require(c.leaderStatus(server, term) == nil, "GetState never says that it leads")
-			c.require(!slices.ContainsFunc(c.requests(server), func(m *rpcMessage) bool { return m.fromLeader() && m.term() == term }),
-				"it never acts as the leader")
-		}},
+	{"not-elected", "leads-with-few-votes", func(c *claim, server, term, votes, servers int) {
+		c.requireLeaderStatus(term)
+		c.requireVotes(term, votes, servers)
+		c.require(!c.isMajority(votes), "these are too few")
+	}},
+	{"old-vote", "counts-old-vote", func(c *claim, server, voter, old, term int) {
+		c.requireReplyArrival(func(m *rpcMessage) bool {
+			return m.Node == voter && m.isVoteRPC() && m.accepts() && m.request.term() == old
+		})
+		c.require(c.currentState().term == term && old < term, "it is in that later term")
+		leads := c.leaderStatus(server, term)
+		c.require(leads != nil && leads.T >= c.time, "it then begins to lead")
+		c.require(!c.hasWon(server, term, leads.T), "it lacks a majority")
+	}},
+	{"not-leader", "sends-unelected", func(c *claim, server int, method string, term int) {
+		c.requireRequest(func(m *rpcMessage) bool { return m.fromLeader() && m.method == method && m.term() == term })
+		c.require(!c.hasWon(server, term, c.time), "it lacks a majority")
+	}},
+	{"votes-ignored", "ignores-majority", func(c *claim, server, votes, servers, term int) {
+		c.requireVotes(term, votes, servers)
+		status := findLast(c.eventsOf(server, sim.RecObserve), func(e *runEvent) bool { return e.T <= c.time })
+		c.require(c.isMajority(votes) && status != nil && int(status.Status.Term) <= term,
+			"it has a majority before the term ends")
+		c.require(c.leaderStatus(server, term) == nil, "GetState never says that it leads")
+		c.require(!slices.ContainsFunc(c.requests(server), func(m *rpcMessage) bool { return m.fromLeader() && m.term() == term }),
+			"it never acts as the leader")
+	}},
 
-	{"wrong-request", "Server # asks for votes with NAME #, but its last entry, number #, has term #.",
-		func(c *claim, _ int, field string, said, index, term int) {
-			c.requireRequest(func(m *rpcMessage) bool { return m.isVoteRPC() && m.hasValue(field, said) && m.logTerm() == said })
-			c.requireLastEntry(c.currentState(), index, term)
-			c.require(said != term, "the terms differ")
-		}},
-	{"vote-for-old-log", "Server # votes for server #, whose log is older." + bothLogsEnd,
+	{"wrong-request", "misstates-last-term", func(c *claim, _ int, field string, said, index, term int) {
+		c.requireRequest(func(m *rpcMessage) bool { return m.isVoteRPC() && m.hasValue(field, said) && m.logTerm() == said })
+		c.requireLastEntry(c.currentState(), index, term)
+		c.require(said != term, "the terms differ")
+	}},
+	{"vote-for-old-log", "votes-for-older-log+last-entries",
 		func(c *claim, _, candidate, index, term, ownIndex, ownTerm int) {
 			theirs, own := c.logsAt(c.requireVoteReply(candidate, true))
 			c.requireOlder(theirs, own)
 			c.requireLastEntry(theirs, index, term)
 			c.requireLastEntry(own, ownIndex, ownTerm)
 		}},
-	{"vote-for-old-log", "Server # votes for server #, whose log is older." + bothLogsEnd +
-		" It has stored term # for the last entry of its snapshot.",
+	{"vote-for-old-log", "votes-for-older-log+last-entries+stored-snapshot-term",
 		func(c *claim, _, candidate, index, term, ownIndex, ownTerm, stored int) {
 			theirs, own := c.logsAt(c.requireVoteReply(candidate, true))
 			c.requireOlder(theirs, own)
@@ -115,60 +99,54 @@ var electionSentences = []causeSentence{
 			c.requireLastEntry(own, ownIndex, ownTerm)
 			c.require(own.base == ownIndex && stored < ownTerm, "its snapshot ends there, and the stored term is too low")
 		}},
-	{"vote-for-old-log", "Server # has saved entry # of term #, but it votes for server #, whose log is older.",
-		func(c *claim, server, index, term, candidate int) {
-			reply := c.requireVoteReply(candidate, true)
-			disk := c.disk(server, reply.position)
-			c.require(disk.at(index).term == term, "its disk has that entry")
-			c.requireOlder(c.state(candidate, reply.request.T), disk)
-		}},
-	{"timer-restarted", "Server # refuses server #, whose log is older, but it restarts its own timer.", func(c *claim, _, candidate int) {
+	{"vote-for-old-log", "votes-despite-saved-entry", func(c *claim, server, index, term, candidate int) {
+		reply := c.requireVoteReply(candidate, true)
+		disk := c.disk(server, reply.position)
+		c.require(disk.at(index).term == term, "its disk has that entry")
+		c.requireOlder(c.state(candidate, reply.request.T), disk)
+	}},
+	{"timer-restarted", "refusal-resets-timer", func(c *claim, _, candidate int) {
 		reply := c.requireVoteReply(candidate, false)
 		c.requireOlder(c.logsAt(reply))
 		c.requireTimerReset(reply)
 	}},
-	{"timer-kept", "Server # votes for server #, and starts an election only # ms later. The servers of this run " +
-		"wait at least # ms after they confirm a leader's request. A vote must restart the election timer too.",
-		func(c *claim, server, candidate, ms, wait int) {
-			reply := c.requireVoteReply(candidate, true)
-			before := c.state(server, reply.requestArrival()-1)
-			after := c.state(server, reply.T)
-			c.require(before.timer != "" && before.timer == after.timer, "its timer stays as it is")
+	{"timer-kept", "vote-keeps-timer", func(c *claim, server, candidate, ms, wait int) {
+		reply := c.requireVoteReply(candidate, true)
+		before := c.state(server, reply.requestArrival()-1)
+		after := c.state(server, reply.T)
+		c.require(before.timer != "" && before.timer == after.timer, "its timer stays as it is")
 
-			next := findFirst(c.requests(server), func(m *rpcMessage) bool { return m.position > reply.position })
-			c.require(next != nil && next.isVoteRPC() && next.term() > reply.term(), "its next request starts an election")
-			c.require(wholeMilliseconds(next.T-reply.T) == ms, "that is so much later")
-			c.require(wholeMilliseconds(c.shortestTimeout()) == wait, "the shortest wait is that long")
-		}},
-	{"vote-refused", "Server # refuses server # its vote in term #, although it had not voted in that term when it was asked.",
+		next := findFirst(c.requests(server), func(m *rpcMessage) bool { return m.position > reply.position })
+		c.require(next != nil && next.isVoteRPC() && next.term() > reply.term(), "its next request starts an election")
+		c.require(wholeMilliseconds(next.T-reply.T) == ms, "that is so much later")
+		c.require(wholeMilliseconds(c.shortestTimeout()) == wait, "the shortest wait is that long")
+	}},
+	{"vote-refused", "refuses-without-vote",
 		func(c *claim, _, candidate, term int) { c.requireNeedlessRefusal(candidate, term) }},
-	{"vote-refused", "Server # refuses server # its vote in term #, although it had not voted in that term when it was asked." +
-		bothLogsEnd,
+	{"vote-refused", "refuses-without-vote+last-entries",
 		func(c *claim, _, candidate, term, index, logTerm, ownIndex, ownTerm int) {
 			theirs, own := c.requireNeedlessRefusal(candidate, term)
 			c.requireLastEntry(theirs, index, logTerm)
 			c.requireLastEntry(own, ownIndex, ownTerm)
 		}},
 
-	{"second-vote", "Server # votes twice in term #: for server # and for server #.", func(c *claim, _, term, a, b int) {
+	{"second-vote", "votes-twice", func(c *claim, _, term, a, b int) {
 		c.requireTwoVotes(term, a, b)
 	}},
-	{"second-vote", "Server # votes twice in term #: for server # and for server #. It restarted in between.",
-		func(c *claim, server, term, a, b int) {
-			first, second := c.requireTwoVotes(term, a, b)
-			c.require(slices.ContainsFunc(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool {
-				return min(first.position, second.position) < e.position && e.position < max(first.position, second.position)
-			}), "it restarts between the votes")
-		}},
-	{"vote-forgotten", "Server # forgets its vote for server # in term #. It then votes for server # in the same term.",
-		func(c *claim, server, a, term, b int) {
-			c.requireChange("clears its vote", func(old, now *serverState) bool {
-				return old.term == term && old.vote == a && now.term == term && now.vote != a
-			})
-			second := c.findVote(server, b, term)
-			c.require(c.findVote(server, a, term) != nil, "it has given the first vote")
-			c.require(second != nil && second.T >= c.time && a != b, "it then gives the second vote")
-		}},
+	{"second-vote", "votes-twice+restarted-between", func(c *claim, server, term, a, b int) {
+		first, second := c.requireTwoVotes(term, a, b)
+		c.require(slices.ContainsFunc(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool {
+			return min(first.position, second.position) < e.position && e.position < max(first.position, second.position)
+		}), "it restarts between the votes")
+	}},
+	{"vote-forgotten", "forgets-vote", func(c *claim, server, a, term, b int) {
+		c.requireChange("clears its vote", func(old, now *serverState) bool {
+			return old.term == term && old.vote == a && now.term == term && now.vote != a
+		})
+		second := c.findVote(server, b, term)
+		c.require(c.findVote(server, a, term) != nil, "it has given the first vote")
+		c.require(second != nil && second.T >= c.time && a != b, "it then gives the second vote")
+	}},
 }
 
 func (c *claim) requireStepDown(term int) {

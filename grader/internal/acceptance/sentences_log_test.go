@@ -1,11 +1,7 @@
 package acceptance
 
 // This file checks that failure reports tell the truth when they describe a mistake with the Raft log.
-//
-// Each element of logSentences has the name of a diagnosis rule, a sentence pattern, and a function that checks the
-// sentence against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for
-// text. The function receives these values in order, after the argument c. c holds the run, and the server and time
-// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
+// sentences_test.go explains the entries of the list.
 
 import (
 	"slices"
@@ -13,79 +9,69 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-const commitsAlone = "Server #, a follower, commits its entry # of term #, which no leader has committed."
-
 // logSentences describe mistakes in replicating and committing entries.
 var logSentences = []causeSentence{
 	// Mistakes of followers.
-	{"old-snapshot", "Server # moves the start of its log back from index # to #.", func(c *claim, _, from, to int) {
+	{"old-snapshot", "moves-log-start-back", func(c *claim, _, from, to int) {
 		c.requireChange("moves the start of its log back", func(old, now *serverState) bool {
 			return old.base+1 == from && now.base+1 == to && to < from
 		})
 	}},
-	{"entry-dropped", "Server # removes entry # from its log, although the entry doesn't conflict with the leader's log.",
-		func(c *claim, _, index int) {
-			old, now := c.requireChange("removes that entry", func(old, now *serverState) bool {
-				return old.has(index) && now.lacks(index, old.at(index).term)
-			})
-			c.requireLeaderHas(now.term, index, old.at(index))
-		}},
-	{"wrong-entry", "Server # keeps the entries after index #, although its entry there conflicts with the snapshot.",
-		func(c *claim, _, index int) {
-			old, _ := c.requireChange("keeps the entries after a new snapshot", func(old, now *serverState) bool {
-				return old.has(index) && now.base == index && now.has(index+1) && now.at(index+1) == old.at(index+1)
-			})
-			inSnapshot := c.appliedEntry(index).term
-			c.require(inSnapshot != 0 && old.lacks(index, inSnapshot), "the snapshot has another entry there")
-		}},
-	{"wrong-entry", "Server # now has an entry of term # at index #, where the leader of that term has no such entry.",
-		func(c *claim, _, term, index int) {
-			c.requireNewEntry(index, term)
-			leader := c.lastLeaderState(term, c.time)
-			c.require(leader != nil && c.termOf(leader, index) != term, "the leader has no such entry")
-		}},
-	{"wrong-entry", "Server # confirms server #'s entry #, but it has not put that entry into its log.",
-		func(c *claim, _, leader, index int) {
-			reply := c.requireReply(func(m *rpcMessage) bool {
-				return m.Peer == leader && m.accepts() && m.request.log().has(index)
-			})
-			c.require(c.currentState().lacks(index, reply.request.log().at(index).term), "its log lacks the entry")
-		}},
-	{"no-match", "Server # accepts server #'s NAME, although it lacks the previous entry, number # of term #.",
-		func(c *claim, server, leader int, method string, index, term int) {
-			reply := findFirst(c.messages, func(m *rpcMessage) bool {
-				return m.Node == server && m.Peer == leader && m.accepts() && slices.Contains(m.request.arrivals, c.time)
-			})
-			c.require(reply != nil && reply.method == method, "it accepts a request that arrives at that time")
-			c.require(reply.request.index() == index && reply.request.logTerm() == term, "the request follows that entry")
-			c.require(c.state(server, c.time-1).lacks(index, term), "it lacks the entry")
-		}},
-	{"no-match", "Server # commits while it handles server #'s NAME, although it lacks the previous entry, number # of term #.",
-		func(c *claim, server, leader int, method string, index, term int) {
-			request := c.requireCommitInHandler(leader, method)
-			c.require(request.index() == index && request.logTerm() == term, "the request follows that entry")
-			c.require(c.state(server, c.time-1).lacks(index, term), "it lacks the entry")
-		}},
-	{"old-request", "Server # is in term #, but it commits while it handles server #'s NAME of term #.",
-		func(c *claim, server, own, leader int, method string, term int) {
-			request := c.requireCommitInHandler(leader, method)
-			c.require(request.term() == term && term < own && c.state(server, c.time-1).term == own, "these are the terms")
-		}},
-	{"leader-refused",
-		"Server # refuses the NAME of its leader, server #, although their logs agree up to index #, where the request begins.",
-		func(c *claim, _ int, method string, leader, index int) {
-			reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.method == method && !m.accepts() })
-			request := reply.request
-			own := c.currentState()
-			c.require(request.index() == index, "the request begins there")
-			c.require(request.term() == own.term && c.hasWon(leader, own.term, request.T), "it is from the leader of its term")
-			theirs := c.state(leader, request.T)
-			for i := 1; i <= index; i++ {
-				c.require(i <= own.last() && c.termOf(own, i) == c.termOf(theirs, i), "the logs agree at index %d", i)
-			}
-		}},
-	{"follower-commit", commitsAlone, func(c *claim, _, index, term int) { c.requireCommitWithoutLeader(index, term) }},
-	{"follower-commit", commitsAlone + " Its last request has NAME #, and reaches up to entry #.",
+	{"entry-dropped", "removes-entry", func(c *claim, _, index int) {
+		old, now := c.requireChange("removes that entry", func(old, now *serverState) bool {
+			return old.has(index) && now.lacks(index, old.at(index).term)
+		})
+		c.requireLeaderHas(now.term, index, old.at(index))
+	}},
+	{"wrong-entry", "keeps-entries-after-snapshot", func(c *claim, _, index int) {
+		old, _ := c.requireChange("keeps the entries after a new snapshot", func(old, now *serverState) bool {
+			return old.has(index) && now.base == index && now.has(index+1) && now.at(index+1) == old.at(index+1)
+		})
+		inSnapshot := c.appliedEntry(index).term
+		c.require(inSnapshot != 0 && old.lacks(index, inSnapshot), "the snapshot has another entry there")
+	}},
+	{"wrong-entry", "has-foreign-entry", func(c *claim, _, term, index int) {
+		c.requireNewEntry(index, term)
+		leader := c.lastLeaderState(term, c.time)
+		c.require(leader != nil && c.termOf(leader, index) != term, "the leader has no such entry")
+	}},
+	{"wrong-entry", "confirms-missing-entry", func(c *claim, _, leader, index int) {
+		reply := c.requireReply(func(m *rpcMessage) bool {
+			return m.Peer == leader && m.accepts() && m.request.log().has(index)
+		})
+		c.require(c.currentState().lacks(index, reply.request.log().at(index).term), "its log lacks the entry")
+	}},
+	{"no-match", "accepts-without-previous", func(c *claim, server, leader int, method string, index, term int) {
+		reply := findFirst(c.messages, func(m *rpcMessage) bool {
+			return m.Node == server && m.Peer == leader && m.accepts() && slices.Contains(m.request.arrivals, c.time)
+		})
+		c.require(reply != nil && reply.method == method, "it accepts a request that arrives at that time")
+		c.require(reply.request.index() == index && reply.request.logTerm() == term, "the request follows that entry")
+		c.require(c.state(server, c.time-1).lacks(index, term), "it lacks the entry")
+	}},
+	{"no-match", "commits-without-previous", func(c *claim, server, leader int, method string, index, term int) {
+		request := c.requireCommitInHandler(leader, method)
+		c.require(request.index() == index && request.logTerm() == term, "the request follows that entry")
+		c.require(c.state(server, c.time-1).lacks(index, term), "it lacks the entry")
+	}},
+	{"old-request", "commits-for-old-term", func(c *claim, server, own, leader int, method string, term int) {
+		request := c.requireCommitInHandler(leader, method)
+		c.require(request.term() == term && term < own && c.state(server, c.time-1).term == own, "these are the terms")
+	}},
+	{"leader-refused", "refuses-matching-request", func(c *claim, _ int, method string, leader, index int) {
+		reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.method == method && !m.accepts() })
+		request := reply.request
+		own := c.currentState()
+		c.require(request.index() == index, "the request begins there")
+		c.require(request.term() == own.term && c.hasWon(leader, own.term, request.T), "it is from the leader of its term")
+		theirs := c.state(leader, request.T)
+		for i := 1; i <= index; i++ {
+			c.require(i <= own.last() && c.termOf(own, i) == c.termOf(theirs, i), "the logs agree at index %d", i)
+		}
+	}},
+	{"follower-commit", "commits-alone",
+		func(c *claim, _, index, term int) { c.requireCommitWithoutLeader(index, term) }},
+	{"follower-commit", "commits-alone+last-request",
 		func(c *claim, server, index, term int, field string, commit, last int) {
 			c.requireCommitWithoutLeader(index, term)
 
@@ -101,61 +87,54 @@ var logSentences = []causeSentence{
 		}},
 
 	// Mistakes of leaders.
-	{"wrong-entry", "Server # leads term #, but it gives its new entry # term #.", func(c *claim, _, own, index, term int) {
+	{"wrong-entry", "gives-wrong-term", func(c *claim, _, own, index, term int) {
 		now := c.requireNewEntry(index, term)
 		c.require(now.leads && now.term == own && own != term, "it leads that other term")
 	}},
-	{"wrong-request", "Server # sends NAME #, although no majority has that entry.", func(c *claim, _ int, field string, index int) {
+	{"wrong-request", "sends-early-commit", func(c *claim, _ int, field string, index int) {
 		c.requireRequest(func(m *rpcMessage) bool { return m.hasValue(field, index) && m.commit() == index })
 		c.requireNoMajorityHas(index, c.currentState().at(index).term)
 	}},
-	{"wrong-request", "Server # sends NAME with NAME #, but its entry # has term #.",
-		func(c *claim, _ int, method, field string, said, index, term int) {
-			request := c.requireRequest(func(m *rpcMessage) bool {
-				return m.method == method && m.hasValue(field, said) && m.logTerm() == said && m.index() == index
-			})
-			c.requireEntryAsLeader(request.term(), index, term)
-			c.require(said != term, "the terms differ")
-		}},
-	{"wrong-request", "Server # sends an entry of term # for index #. In its log as the leader of term #, that entry has term #.",
-		func(c *claim, _, sent, index, own, term int) {
-			c.requireRequest(func(m *rpcMessage) bool { return m.term() == own && m.log().at(index).term == sent })
-			c.requireEntryAsLeader(own, index, term)
-			c.require(sent != term, "the terms differ")
-		}},
-	{"match-too-high", "Server # begins to lead term # with NAME still at # for server #, which has confirmed nothing in this term.",
-		func(c *claim, _, term int, variable string, index, follower int) {
-			_, now := c.requireChange("begins to lead with that value", func(old, now *serverState) bool {
-				return !old.leads && now.leads && old.matchOf(follower) == index && now.matchOf(follower) == index
-			})
-			c.require(now.term == term, "it leads that term")
-			c.require(now.text(variable) != "" || (variable == "match" && now.text("peers") != ""), "it has that variable")
-			c.requireConfirmedUpTo(follower, term, 0, index)
-		}},
-	{"match-too-high", "Server # records that server # has entry #, but server # has confirmed nothing in this term.",
-		func(c *claim, _, follower, index, same int) {
-			c.requireConfirmedUpTo(same, c.requireMatchUpdate(follower, same, index), 0, index)
-		}},
-	{"match-too-high", "Server # records that server # has entry #, but server # has confirmed only the entries up to #.",
-		func(c *claim, _, follower, index, same, confirmed int) {
-			c.requireConfirmedUpTo(same, c.requireMatchUpdate(follower, same, index), confirmed, index)
-		}},
-	{"old-reply", "Server # leads term #. After a reply to a request of term #, it records that server # has entry #.",
-		func(c *claim, server, term, old, follower, index int) {
-			c.require(c.requireMatchUpdate(follower, follower, index) == term && old < term, "it leads that later term")
-			c.require(slices.ContainsFunc(c.replies(server, c.time), func(m *rpcMessage) bool {
-				return m.Node == follower && m.request.term() == old && slices.Max(m.arrivals) >= c.time-maxDelay
-			}), "it has just got such a reply")
-		}},
-	{"leader-commit", "Server # commits entry #, although no majority has it.", func(c *claim, _, index int) {
+	{"wrong-request", "misstates-previous-term", func(c *claim, _ int, method, field string, said, index, term int) {
+		request := c.requireRequest(func(m *rpcMessage) bool {
+			return m.method == method && m.hasValue(field, said) && m.logTerm() == said && m.index() == index
+		})
+		c.requireEntryAsLeader(request.term(), index, term)
+		c.require(said != term, "the terms differ")
+	}},
+	{"wrong-request", "sends-wrong-entry-term", func(c *claim, _, sent, index, own, term int) {
+		c.requireRequest(func(m *rpcMessage) bool { return m.term() == own && m.log().at(index).term == sent })
+		c.requireEntryAsLeader(own, index, term)
+		c.require(sent != term, "the terms differ")
+	}},
+	{"match-too-high", "keeps-old-match", func(c *claim, _, term int, variable string, index, follower int) {
+		_, now := c.requireChange("begins to lead with that value", func(old, now *serverState) bool {
+			return !old.leads && now.leads && old.matchOf(follower) == index && now.matchOf(follower) == index
+		})
+		c.require(now.term == term, "it leads that term")
+		c.require(now.text(variable) != "" || (variable == "match" && now.text("peers") != ""), "it has that variable")
+		c.requireConfirmedUpTo(follower, term, 0, index)
+	}},
+	{"match-too-high", "overcounts+nothing-confirmed", func(c *claim, _, follower, index int) {
+		c.requireConfirmedUpTo(follower, c.requireMatchUpdate(follower, index), 0, index)
+	}},
+	{"match-too-high", "overcounts+confirmed-up-to", func(c *claim, _, follower, index, confirmed int) {
+		c.requireConfirmedUpTo(follower, c.requireMatchUpdate(follower, index), confirmed, index)
+	}},
+	{"old-reply", "counts-old-reply", func(c *claim, server, term, old, follower, index int) {
+		c.require(c.requireMatchUpdate(follower, index) == term && old < term, "it leads that later term")
+		c.require(slices.ContainsFunc(c.replies(server, c.time), func(m *rpcMessage) bool {
+			return m.Node == follower && m.request.term() == old && slices.Max(m.arrivals) >= c.time-maxDelay
+		}), "it has just got such a reply")
+	}},
+	{"leader-commit", "commits-without-majority", func(c *claim, _, index int) {
 		c.requireNoMajorityHas(index, c.requireCommit(index).at(index).term)
 	}},
-	{"leader-commit", "Server # commits entry # of term # before a majority has confirmed any entry of its own term #.",
-		func(c *claim, server, index, term, own int) {
-			now := c.requireCommit(index)
-			c.require(now.at(index).term == term && now.term == own && term != own, "the entry and the server have those terms")
-			c.require(!c.mayCommit(server, own, 1, c.time), "no majority has confirmed an entry of its term")
-		}},
+	{"leader-commit", "commits-old-term", func(c *claim, server, index, term, own int) {
+		now := c.requireCommit(index)
+		c.require(now.at(index).term == term && now.term == own && term != own, "the entry and the server have those terms")
+		c.require(!c.mayCommit(server, own, 1, c.time), "no majority has confirmed an entry of its term")
+	}},
 }
 
 // requireNewEntry requires that c.server adds an entry with this index and term to its log. It returns the server's
@@ -211,14 +190,12 @@ func (c *claim) requireNoMajorityHas(index, term int) {
 }
 
 // requireMatchUpdate requires that c.server, as leader, sets matchIndex[follower] to `index`. It returns the leader's
-// term. Some sentences name the follower twice: "records that server 1 has entry 5, but server 1 has confirmed
-// nothing". `same` is the second of these IDs, and must equal `follower`.
-func (c *claim) requireMatchUpdate(follower, same, index int) (term int) {
+// term.
+func (c *claim) requireMatchUpdate(follower, index int) (term int) {
 	_, now := c.requireChange("records that", func(old, now *serverState) bool {
 		known := old.leads && old.matchOf(follower) == index
 		return now.leads && now.matchOf(follower) == index && !known
 	})
-	c.require(follower == same, "both are the same server")
 	return now.term
 }
 

@@ -6,7 +6,6 @@ package acceptance
 import (
 	"cmp"
 	"encoding/hex"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -191,19 +190,6 @@ func (m *rpcMessage) snapshot() []byte {
 func snapshotIndex(data []byte) int {
 	digest, _ := wire.ParseDigest(data)
 	return int(digest.Index)
-}
-
-// describesSnapshot reports whether a phrase from a report, such as "empty data", describes the snapshot data
-// correctly.
-func describesSnapshot(words string, data []byte) bool {
-	digest, err := wire.ParseDigest(data)
-	switch {
-	case len(data) == 0:
-		return words == "empty data"
-	case err != nil:
-		return words == "data that no service produced"
-	}
-	return words == fmt.Sprint("the data for index ", digest.Index)
 }
 
 // eventsOf returns the events of one kind on a server.

@@ -1,11 +1,7 @@
 package acceptance
 
 // This file verifies the sentences in which reports describe mistakes at the interface between Raft and its service.
-//
-// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
-// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
-// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
-// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
+// sentences_test.go explains the entries of the list.
 
 import (
 	"regexp"
@@ -19,19 +15,17 @@ import (
 
 // serviceSentences describe mistakes with Start and applyCh, and Go mistakes such as a missing Unlock.
 var serviceSentences = []causeSentence{
-	{"leader-idle",
-		"Server # leads term # without an entry of that term, and its heartbeats show uncommitted entries after index #.",
-		func(c *claim, server, term, commit int) {
-			sent := filter(c.requests(server), func(m *rpcMessage) bool {
-				return m.method == "AppendEntries" && m.term() == term
-			})
-			isAhead := func(m *rpcMessage) bool { return m.commit() == commit && m.index() > commit }
-			advances := func(m *rpcMessage) bool { return m.commit() > commit || m.logTerm() == term }
-			c.require(c.leaderStatus(server, term) != nil, "it leads that term")
-			c.require(slices.ContainsFunc(sent, isAhead), "its log goes beyond its commit index")
-			c.require(!slices.ContainsFunc(sent, advances), "it commits no more, and names no entry of its term")
-		}},
-	{"not-leader", "Server # accepts a command in term #, although it has not won that election.", func(c *claim, server, term int) {
+	{"leader-idle", "leads-without-entry", func(c *claim, server, term, commit int) {
+		sent := filter(c.requests(server), func(m *rpcMessage) bool {
+			return m.method == "AppendEntries" && m.term() == term
+		})
+		isAhead := func(m *rpcMessage) bool { return m.commit() == commit && m.index() > commit }
+		advances := func(m *rpcMessage) bool { return m.commit() > commit || m.logTerm() == term }
+		c.require(c.leaderStatus(server, term) != nil, "it leads that term")
+		c.require(slices.ContainsFunc(sent, isAhead), "its log goes beyond its commit index")
+		c.require(!slices.ContainsFunc(sent, advances), "it commits no more, and names no entry of its term")
+	}},
+	{"not-leader", "accepts-command-unelected", func(c *claim, server, term int) {
 		// The server's term may change while Start runs. The sentence may therefore name either the term that Start
 		// returned or the term of the new log entry.
 		call := c.requireEvent(sim.RecRequest, "accepts a command in that term", func(e *runEvent) bool {
@@ -43,30 +37,29 @@ var serviceSentences = []causeSentence{
 		})
 		c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
 	}},
-	{"not-leader", "On server #, Start returns true and term #, although the server has not won the election of that term.",
-		func(c *claim, server, term int) {
-			call := c.requireEvent(sim.RecRequest, "Start returns that term", func(e *runEvent) bool {
-				answer := c.answerTo(e)
-				return e.Name == "start" && answer != nil && answer.Flag && int(answer.Term) == term
-			})
-			c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
-		}},
-	{"start-result", "Server # puts a command at index # of its log, but Start returns index #.", func(c *claim, _, index, returned int) {
+	{"not-leader", "start-succeeds-unelected", func(c *claim, server, term int) {
+		call := c.requireEvent(sim.RecRequest, "Start returns that term", func(e *runEvent) bool {
+			answer := c.answerTo(e)
+			return e.Name == "start" && answer != nil && answer.Flag && int(answer.Term) == term
+		})
+		c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
+	}},
+	{"start-result", "start-returns-wrong-index", func(c *claim, _, index, returned int) {
 		inLog := c.currentState().at(index).command
 		c.requireAcceptedCommand(func(call, answer *runEvent) bool {
 			return commandIn(call) == inLog && int(answer.Index) == returned
 		})
 		c.require(index != returned, "the indexes differ")
 	}},
-	{"start-result", "On server #, Start returns term #, but NAME is #.", func(c *claim, _, returned int, _ string, term int) {
+	{"start-result", "start-returns-wrong-term", func(c *claim, _, returned int, _ string, term int) {
 		c.requireAcceptedCommand(func(_, answer *runEvent) bool { return int(answer.Term) == returned })
 		c.require(c.currentState().term == term && term != returned, "the server is in that other term")
 	}},
-	{"start-result", "Server # accepts a command, and Start returns index # and term #.", func(c *claim, _, index, term int) {
+	{"start-result", "start-returns", func(c *claim, _, index, term int) {
 		c.requireAcceptedCommand(func(_, answer *runEvent) bool { return int(answer.Index) == index && int(answer.Term) == term })
 	}},
 
-	{"uncommitted", "Server # applies entry # before any leader may commit it.", func(c *claim, _, index int) {
+	{"uncommitted", "applies-uncommitted", func(c *claim, _, index int) {
 		c.requireApply(index)
 		for _, e := range c.events {
 			if e.Kind == sim.RecObserve && e.Status.Role == sim.Leader {
@@ -74,45 +67,44 @@ var serviceSentences = []causeSentence{
 			}
 		}
 	}},
-	{"apply-order", "Server # sends index # on applyCh, but the next index must be #.", func(c *claim, _, index, next int) {
+	{"apply-order", "applies-out-of-order", func(c *claim, _, index, next int) {
 		c.requireServiceIndex(next-1, c.requireApply(index).position)
 		c.require(index != next, "the entry is out of order")
 	}},
-	{"apply-order", "Server # hands its service a snapshot up to index #, but the service is already at index #.",
-		func(c *claim, _, index, before int) {
-			c.requireServiceIndex(before, c.requireSnapshotApply(index).position)
-			c.require(index < before, "the snapshot is outdated")
-		}},
-	{"unreadable-snapshot", "Server # restarts with a saved snapshot that its service never passed to Snapshot, and can't read.", func(c *claim, server int) {
+	{"apply-order", "applies-old-snapshot", func(c *claim, _, index, before int) {
+		c.requireServiceIndex(before, c.requireSnapshotApply(index).position)
+		c.require(index < before, "the snapshot is outdated")
+	}},
+	{"unreadable-snapshot", "restarts-with-unreadable-snapshot", func(c *claim, server int) {
 		applied := c.requireEvent(sim.RecApply, "applies an entry", func(*runEvent) bool { return true }).position
 		boot := findLast(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool { return e.position < applied })
 		save := findLast(c.eventsOf(server, sim.RecSave), func(e *runEvent) bool { return e.position < boot.position })
-		c.require(save != nil && describesSnapshot("data that no service produced", save.More), "it has saved such a snapshot")
+		c.require(save != nil && isForeignSnapshot(save.More), "it has saved such a snapshot")
 		c.requireServiceIndex(0, applied)
 	}},
-	{"wrong-snapshot", "Server # hands its service DATA as the snapshot up to index #.", func(c *claim, _ int, data string, index int) {
+	{"wrong-snapshot", "applies-wrong-snapshot", func(c *claim, _ int, data snapshotPhrase, index int) {
 		c.require(isWrongSnapshot(data, c.requireSnapshotApply(index).Data, index), "the snapshot has that data")
 	}},
-	{"wrong-command", "Server # hands its service a command for index # that differs from the one in its log.", func(c *claim, server, index int) {
+	{"wrong-command", "applies-other-command", func(c *claim, server, index int) {
 		command := commandIn(c.requireApply(index))
 		// A snapshot may remove the entry from the log at the instant at which it is applied, so also look at the
 		// server's previous state.
 		s := findLast(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.at(index).term != 0 })
 		c.require(s != nil && s.at(index).command != command, "its log has another command there")
 	}},
-	{"wrong-command", "Server # hands its service the same command for the indexes # and #.", func(c *claim, server, first, second int) {
+	{"wrong-command", "applies-same-command", func(c *claim, server, first, second int) {
 		command := commandIn(c.requireApply(second))
 		c.require(first != second && slices.ContainsFunc(c.eventsOf(server, sim.RecApply), func(e *runEvent) bool {
 			return int(e.Index) == first && commandIn(e) == command
 		}), "it has applied the command at the other index")
 	}},
-	{"wrong-command", "Server # hands its service entry # as a command, although nobody has called Start.", func(c *claim, _, index int) {
+	{"wrong-command", "applies-unstarted-command", func(c *claim, _, index int) {
 		before := c.events[:c.requireApply(index).position]
 		c.require(!slices.ContainsFunc(before, func(e *runEvent) bool { return e.Kind == sim.RecRequest && e.Name == "start" }),
 			"nobody has called Start")
 	}},
 
-	{"lock-kept", "On server #, NAME returns without releasing its lock.", func(c *claim, _ int, function string) {
+	{"lock-kept", "returns-with-lock", func(c *claim, _ int, function string) {
 		// c.stack lists the held locks, then a blank line, then the stack traces of the goroutines.
 		locks, goroutines, _ := strings.Cut(c.stack, "\n\n")
 		held := regexp.MustCompile(`held for (\d+) us by (\S+\.` + function + `) at (\S+:\d+)`).FindStringSubmatch(locks)
@@ -131,21 +123,19 @@ var serviceSentences = []causeSentence{
 			c.require(frame[1] == held[3] || c.followsUnlock(frame[1]), "the function has returned: it is at %s", frame[1])
 		}
 	}},
-	{"locked-twice", "On server #, NAME waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
-		func(c *claim, _ int, function string) {
-			locks, goroutines, _ := strings.Cut(c.stack, "\n\n")
-			held := regexp.MustCompile(`held for \d+ us by (\S+\.` + function + `) at (\S+:\d+)`).FindStringSubmatch(locks)
-			c.require(held != nil, "the function has taken a lock that is still held")
-			waits := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(held[1]) + `\(.*\n\t` + regexp.QuoteMeta(held[2]) + `\b`)
-			c.require(waits.MatchString(goroutines), "it is at the same Lock again")
-		}},
-	{"lower-case-field", "Server # encodes a NAME without its field NAME, because that name begins with a lower-case letter.",
-		func(c *claim, _ int, structure, field string) {
-			c.require(unicode.IsLower(rune(field[0])), "the name begins with a lower-case letter")
-			c.requireEvent(sim.RecPrint, "gets labgob's warning", func(e *runEvent) bool {
-				return strings.Contains(string(e.Data), "field "+field+" of "+structure)
-			})
-		}},
+	{"locked-twice", "waits-for-own-lock", func(c *claim, _ int, function string) {
+		locks, goroutines, _ := strings.Cut(c.stack, "\n\n")
+		held := regexp.MustCompile(`held for \d+ us by (\S+\.` + function + `) at (\S+:\d+)`).FindStringSubmatch(locks)
+		c.require(held != nil, "the function has taken a lock that is still held")
+		waits := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(held[1]) + `\(.*\n\t` + regexp.QuoteMeta(held[2]) + `\b`)
+		c.require(waits.MatchString(goroutines), "it is at the same Lock again")
+	}},
+	{"lower-case-field", "omits-lower-case-field", func(c *claim, _ int, structure, field string) {
+		c.require(unicode.IsLower(rune(field[0])), "the name begins with a lower-case letter")
+		c.requireEvent(sim.RecPrint, "gets labgob's warning", func(e *runEvent) bool {
+			return strings.Contains(string(e.Data), "field "+field+" of "+structure)
+		})
+	}},
 }
 
 // answerTo finds the return that belongs to a call of a method such as Start. The result is nil if the method never

@@ -1,8 +1,9 @@
 package acceptance
 
 // The files sentences*_test.go check that the cause in a report is true. A diagnosis rule describes a cause in a
-// sentence, such as "Server 1 lowers its term from 3 to 2." Each possible sentence has a pattern and a check function
-// here (causeSentence). The function looks for the claimed events in the run's trace and in the servers' variables.
+// sentence, such as "Server 1 lowers its term from 3 to 2." The sentence also has an ID and arguments: "lowers-term", 1,
+// 3 and 2. Each ID has a check function here (causeSentence), which gets the arguments and never reads the text. It
+// looks for the claimed events in the run's trace and in the servers' variables.
 //
 // These files don't call the packages that find causes, so a bug in a rule can't hide itself.
 
@@ -10,32 +11,37 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"os"
-	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// A causeSentence is the pattern of a sentence that a diagnosis rule can produce, with a function that verifies the
-// sentence.
+// A causeSentence is the check of one sentence that a diagnosis rule can produce.
 type causeSentence struct {
 	rule string
-	// text is the sentence with placeholders: # for a number, NAME for an identifier in the program, SECONDS for a
-	// time, and DATA for a description of a snapshot.
-	text string
-	// check is a function that takes a *claim, and then an int for each # and a string for each other placeholder.
+	// key is the ID of the sentence. If the sentence has parts, their IDs follow, as in "loses-unsaved+term".
+	key string
+	// check is a function that takes a *claim, and then the arguments of the sentence, with those of each part in the
+	// part's place. It takes an int or a clientID for %d, a string for %s, a string such as "1.250" for %.3f, and a
+	// snapshotPhrase for the description of a snapshot.
+	//
+	// If the first argument is an int or a clientID, it must be the node that the cause is about.
 	check any
 }
+
+// A clientID is the number of a client or a controller. These numbers begin at 0, unlike their node IDs.
+type clientID int
+
+// wholeSeconds is a duration at the beginning of a sentence, where an int would stand for a server.
+type wholeSeconds int
 
 var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences,
 	clientSentences, evidentSentences, observerSentences)
@@ -48,15 +54,61 @@ var rulesWithoutSentence = []string{
 	"values-differ", // only in stored results
 }
 
-// sentencePatterns returns a regular expression for each element of causeSentences, with one group per placeholder.
-var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
-	placeholders := strings.NewReplacer("#", `(-?\d+)`, "NAME", `(\w+)`, "SECONDS", `(\d+\.\d{3})`,
-		"DATA", `(empty data|data that no service produced|the data for index \d+)`)
-	for _, s := range causeSentences {
-		patterns = append(patterns, regexp.MustCompile("^"+placeholders.Replace(regexp.QuoteMeta(s.text))+"$"))
+// flatSentence is a sentence in the form that a causeSentence expects.
+type flatSentence struct {
+	key  string
+	args []any
+}
+
+// flatten replaces the parts of s by their arguments, and converts all arguments to the types that checks take.
+func flatten(s sentence.Sentence) flatSentence {
+	flat := flatSentence{key: s.ID}
+	for _, arg := range s.Args {
+		part, isPart := arg.(sentence.Sentence)
+		switch v := reflect.ValueOf(arg); {
+		case isPart && part.Text.IsZero(): // an optional part that is absent
+		case isPart && snapshotChecks[part.ID] != nil:
+			flat.args = append(flat.args, snapshotPhrase(part))
+		case isPart:
+			inner := flatten(part)
+			flat.key += "+" + inner.key
+			flat.args = append(flat.args, inner.args...)
+		case v.CanInt():
+			flat.args = append(flat.args, int(v.Int()))
+		case v.CanUint():
+			flat.args = append(flat.args, int(v.Uint()))
+		case v.CanFloat():
+			flat.args = append(flat.args, fmt.Sprintf("%.3f", arg))
+		default:
+			flat.args = append(flat.args, fmt.Sprint(arg))
+		}
 	}
-	return patterns
-})
+	return flat
+}
+
+// withIDs makes the English report on a failed test show the data of its cause's sentence, such as
+// "lowers-term(1, 3, 2)", instead of the text. A test can then search the report without depending on the wording.
+func withIDs(failed *grader.TestResult) *grader.TestResult {
+	f := failed.Failure
+	if f == nil || f.Cause == nil || f.Cause.What.IsZero() {
+		return failed
+	}
+	if f.Conclusion == f.Cause.What {
+		f.Conclusion.En = f.Cause.Sentence.Data()
+	}
+	f.Cause.What.En = f.Cause.Sentence.Data()
+	return failed
+}
+
+// allWithIDs applies withIDs to each test of a result.
+func allWithIDs(res *grader.Result) *grader.Result {
+	for _, part := range res.Parts {
+		for i := range part.Tests {
+			withIDs(&part.Tests[i])
+		}
+	}
+	return res
+}
 
 // A claim is a sentence from a report, which states what a server did at a certain time of a run.
 //
@@ -67,7 +119,8 @@ type claim struct {
 	rule   string
 	server int // a node ID; clients are numbered after the servers
 	time   sim.Time
-	text   string
+	text   i18n.Text // what the report shows
+	said   sentence.Sentence
 }
 
 // A claimError is the panic value with which require aborts the verification of a claim.
@@ -82,17 +135,23 @@ func (c *claim) require(shown bool, format string, args ...any) {
 
 // verify returns an error unless the run confirms the whole claim.
 func (c claim) verify() error {
-	for i, s := range causeSentences {
-		if words := sentencePatterns()[i].FindStringSubmatch(c.text); words != nil && s.rule == c.rule {
-			return c.call(reflect.ValueOf(s.check), words[1:])
-		}
+	flat := flatten(c.said)
+	i := slices.IndexFunc(causeSentences, func(s causeSentence) bool { return s.rule == c.rule && s.key == flat.key })
+	switch {
+	case c.text != c.said.Text:
+		return fmt.Errorf("its ID and its arguments belong to another text: %q", c.said.Text)
+	case strings.Contains(c.text.En+c.text.Zh, "%!"):
+		return errors.New("its arguments don't fit its format")
+	case i < 0:
+		return fmt.Errorf("the rule has no check for %q. Add one to causeSentences", flat.key)
 	}
-	return errors.New("no pattern of the rule matches it. Add one to causeSentences")
+	return c.call(reflect.ValueOf(causeSentences[i].check), flat.args)
 }
 
-// call calls a sentence's check function with the values of the placeholders, and returns the first failed requirement
-// as an error.
-func (c *claim) call(check reflect.Value, words []string) (err error) {
+var nameOrSeconds = regexp.MustCompile(`^(\w+|\d+\.\d{3})$`)
+
+// call calls a sentence's check function with the arguments, and returns the first failed requirement as an error.
+func (c *claim) call(check reflect.Value, args []any) (err error) {
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
@@ -103,37 +162,65 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 		}
 	}()
 
-	args := []reflect.Value{reflect.ValueOf(c)}
-	for _, word := range words {
-		if n, err := strconv.Atoi(word); err == nil {
-			args = append(args, reflect.ValueOf(n))
-		} else {
-			args = append(args, reflect.ValueOf(word))
+	if want := check.Type().NumIn() - 1; len(args) != want {
+		return fmt.Errorf("it has %d arguments, but its check takes %d", len(args), want)
+	}
+	in := []reflect.Value{reflect.ValueOf(c)}
+	for i, arg := range args {
+		v, want := reflect.ValueOf(arg), check.Type().In(i+1)
+		if v.Kind() != want.Kind() || (v.Kind() == reflect.String && !nameOrSeconds.MatchString(v.String())) {
+			return fmt.Errorf("its check doesn't take %#v as argument %d", arg, i+1)
 		}
+		in = append(in, v.Convert(want))
 	}
 
-	// The first placeholder of every sentence is the number of the server or client that the claim is about.
-	subject := c.server
-	if strings.HasPrefix(c.text, "Client ") || strings.HasPrefix(c.text, "Controller ") {
-		subject -= c.servers
+	switch subject := in[1].Interface().(type) {
+	case int:
+		c.require(subject == c.server, "it is about node %d", c.server)
+	case clientID:
+		c.require(int(subject) == c.server-c.servers, "it is about node %d", c.server)
 	}
-	c.require(words[0] == strconv.Itoa(subject), "it is about node %d", c.server)
-	check.Call(args)
+	check.Call(in)
 	return nil
 }
 
-var sentenceNumber = regexp.MustCompile(`\d+`)
-
-// withWrongNumbers returns one false copy of the claim for each number in its sentence. In each copy, that number is
-// increased by the given amount.
+// withWrongNumbers returns false copies of the claim. In each copy, one number is increased by the given amount.
 func (c claim) withWrongNumbers(by int) (claims []claim) {
-	for _, at := range sentenceNumber.FindAllStringIndex(c.text, -1) {
-		n, _ := strconv.Atoi(c.text[at[0]:at[1]])
+	for _, said := range falsify(c.said, by) {
 		wrong := c
-		wrong.text = fmt.Sprintf("%s%0*d%s", c.text[:at[0]], at[1]-at[0], n+by, c.text[at[1]:])
+		wrong.said = said
 		claims = append(claims, wrong)
 	}
 	return claims
+}
+
+// falsify returns a copy of s for each number in s or its parts, with that number increased. A time is increased
+// once by seconds, and once by milliseconds.
+func falsify(s sentence.Sentence, by int) (copies []sentence.Sentence) {
+	for i, arg := range s.Args {
+		replace := func(value any) {
+			wrong := s
+			wrong.Args = slices.Clone(s.Args)
+			wrong.Args[i] = value
+			copies = append(copies, wrong)
+		}
+
+		part, isPart := arg.(sentence.Sentence)
+		switch v := reflect.ValueOf(arg); {
+		case isPart:
+			for _, wrong := range falsify(part, by) {
+				replace(wrong)
+			}
+		case v.CanInt():
+			replace(int(v.Int()) + by)
+		case v.CanUint():
+			replace(int(v.Uint()) + by)
+		case v.CanFloat():
+			replace(v.Float() + float64(by))
+			replace(v.Float() + float64(by)/1000)
+		}
+	}
+	return copies
 }
 
 // hugeOffset is larger than any index, term or number of milliseconds in a run.
@@ -156,7 +243,7 @@ func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, cau
 		}
 		for _, wrong := range c.withWrongNumbers(hugeOffset) {
 			if wrong.verify() == nil {
-				t.Errorf("the check of rule %s accepts %q", c.rule, wrong.text)
+				t.Errorf("the check of rule %s accepts %v", c.rule, flatten(wrong.said))
 			}
 		}
 	}
@@ -173,15 +260,17 @@ func claimsOf(t *testing.T, p *grader.Program, failed *grader.TestResult, causes
 
 	run, result := repeatFailure(t, p, failed)
 	for _, c := range causes {
-		claims = append(claims, claim{run, c.Rule, c.Server, c.Time, c.What.En})
+		claims = append(claims, claim{run, c.Rule, c.Server, c.Time, c.What, c.Sentence})
 		for _, other := range c.Others {
-			claims = append(claims, claim{run, other.Rule, other.Server, other.Time, other.What.En})
+			claims = append(claims, claim{run, other.Rule, other.Server, other.Time, other.What, other.Sentence})
 		}
 	}
 	for _, s := range result.WrongSteps {
-		claims = append(claims, claim{run, string(s.Rule), s.Server, s.Time, s.What.En})
+		claims = append(claims, claim{run, string(s.Rule), s.Server, s.Time, s.What, s.Sentence})
 	}
-	return slices.Compact(claims)
+	return slices.CompactFunc(claims, func(a, b claim) bool {
+		return a.rule == b.rule && a.server == b.server && a.time == b.time && a.text == b.text
+	})
 }
 
 // repeatFailure repeats the failing run of a test to obtain its trace.
@@ -277,60 +366,6 @@ func (c *claim) requireStateInHandler(reply *rpcMessage, what string, match func
 	return s
 }
 
-// ruleSources returns the concatenated source code of the packages that define diagnosis rules.
-func ruleSources(t *testing.T) (text string) {
-	for _, pkg := range []string{"explain/internal/diagnosis", "../internal/protocol/observer"} {
-		files, _ := filepath.Glob(pkg + "/*.go")
-		for _, file := range filter(files, func(name string) bool { return !strings.HasSuffix(name, "_test.go") }) {
-			data, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			text += string(data)
-		}
-	}
-	return text
-}
-
-// causeSentences must cover every diagnosis rule and every sentence in the grader's source code.
-func TestEveryRuleHasPatterns(t *testing.T) {
-	source := ruleSources(t)
-	defined := map[string]bool{}
-	for _, m := range regexp.MustCompile(`\b(?:name: +|Rule: +|Rule += +|markRule\()"([a-z-]+)"`).FindAllStringSubmatch(source, -1) {
-		defined[m[1]] = true
-	}
-
-	checked := slices.Clone(rulesWithoutSentence)
-	for i, s := range causeSentences {
-		checked = append(checked, s.rule)
-		if !defined[s.rule] {
-			t.Errorf("there is no rule %s", s.rule)
-		}
-		got := reflect.TypeOf(s.check).NumIn() - 1
-		want := sentencePatterns()[i].NumSubexp()
-		if got != want {
-			t.Errorf("%q has %d placeholders, but its check takes %d", s.text, want, got)
-		}
-	}
-	for _, rule := range slices.Sorted(maps.Keys(defined)) {
-		if !slices.Contains(checked, rule) {
-			t.Errorf("rule %s has no pattern in causeSentences", rule)
-		}
-	}
-
-	// Each format string in the rules' source must have a pattern, even if no planted bug triggers that sentence.
-	verbs := regexp.MustCompile(`%(\\\[\d\\\])?(d|s|v|\\\.3f)`)
-	placeholders := map[byte]string{'d': "#", 's': "NAME", 'f': "SECONDS", 'v': ".*"}
-	for _, m := range regexp.MustCompile(`"((?:Servers?|On server) %d[^"]*)"`).FindAllStringSubmatch(source, -1) {
-		format := regexp.MustCompile("^" + verbs.ReplaceAllStringFunc(regexp.QuoteMeta(m[1]), func(verb string) string {
-			return placeholders[verb[len(verb)-1]]
-		}) + "$")
-		if !slices.ContainsFunc(causeSentences, func(s causeSentence) bool { return format.MatchString(s.text) }) {
-			t.Errorf("%q has no pattern in causeSentences", m[1])
-		}
-	}
-}
-
 // A true sentence about a cause must be rejected after any small falsification: a number that is off by one, a
 // different time, extra text, or a different diagnosis rule.
 func TestFalseSentencesAreRejected(t *testing.T) {
@@ -356,12 +391,16 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 		earlier := c
 		earlier.time -= sim.Second
 		unknown := c
-		unknown.text += " The moon is full."
+		unknown.text = c.text.Add(i18n.Verbatim(" The moon is full."))
+		unchecked := c
+		unchecked.said = c.said.Add(sentence.New("moon", " The moon is full.", "月亮是圆的。"))
+		unchecked.text = unchecked.said.Text
 		otherRule := c
 		otherRule.rule = "term-falls"
-		for _, wrong := range append(c.withWrongNumbers(1), earlier, unknown, otherRule) {
+		for _, wrong := range append(c.withWrongNumbers(1), earlier, unknown, unchecked, otherRule) {
 			if wrong.verify() == nil {
-				t.Errorf("%s: accepted %q at %d for rule %s", name, wrong.text, wrong.time, wrong.rule)
+				t.Errorf("%s: accepted %q as %v at %d for rule %s",
+					name, wrong.text, flatten(wrong.said), wrong.time, wrong.rule)
 			}
 		}
 	}
@@ -371,17 +410,17 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 // descriptions that no planted bug does.
 func TestSentencesOfCases(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ name, test, rule, words string }{
-		{"appends-twice", "agreement/basic", "wrong-command", "the same command"},
-		{"applies-whole-log", "agreement/steady_load", "uncommitted", "before any leader"},
-		{"follower-keeps-term", "election/reelection", "term-ignored", "handles server"},
-		{"installs-any-snapshot", "compaction/late_snapshots", "old-snapshot", "start of its log back"},
-		{"only-start-sends-entries", "agreement/rejoin", "not-sent", "without entries"},
-		{"restarts-as-leader", "persistence/all_restart", "not-elected", "at once"},
-		{"sends-current-term", "agreement/rejoin", "wrong-request", "In its log as the leader"},
-		{"snapshot-not-read", "compaction/own_snapshots", "wrong-snapshot", "It restarted"},
-		{"snapshot-without-data", "compaction/install", "wrong-snapshot", "sends empty data"},
-		{"voter-commits-log", "agreement/old_leader", "follower-commit", "no leader has committed"},
+	for _, c := range []struct{ name, test, rule, data string }{
+		{"appends-twice", "agreement/basic", "wrong-command", "applies-same-command"},
+		{"applies-whole-log", "agreement/steady_load", "uncommitted", "applies-uncommitted"},
+		{"follower-keeps-term", "election/reelection", "term-ignored", "ignores-request-term"},
+		{"installs-any-snapshot", "compaction/late_snapshots", "old-snapshot", "moves-log-start-back"},
+		{"only-start-sends-entries", "agreement/rejoin", "not-sent", "sends-no-entries"},
+		{"restarts-as-leader", "persistence/all_restart", "not-elected", "leads-after-restart"},
+		{"sends-current-term", "agreement/rejoin", "wrong-request", "sends-wrong-entry-term"},
+		{"snapshot-not-read", "compaction/own_snapshots", "wrong-snapshot", "restarted-at"},
+		{"snapshot-without-data", "compaction/install", "wrong-snapshot", "sends-wrong-snapshot.*empty-data"},
+		{"voter-commits-log", "agreement/old_leader", "follower-commit", "commits-alone"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -394,8 +433,8 @@ func TestSentencesOfCases(t *testing.T) {
 
 			findCauses(t, p, *failed)
 			cause := failed.Failure.Cause
-			if cause == nil || cause.Rule != c.rule || !strings.Contains(cause.What.En, c.words) {
-				t.Fatalf("want rule %s with %q, got %+v", c.rule, c.words, cause)
+			if cause == nil || cause.Rule != c.rule || !regexp.MustCompile(c.data).MatchString(cause.Sentence.Data()) {
+				t.Fatalf("want rule %s with %q, got %+v", c.rule, c.data, cause)
 			}
 			checkCauses(t, p, failed, cause)
 		})

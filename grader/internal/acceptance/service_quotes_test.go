@@ -31,14 +31,14 @@ func TestReportsOfServicesQuoteTheRightParty(t *testing.T) {
 			`in DoOp .* return rpc.PutReply\{Err: rpc.ErrVersion\}`,
 		}},
 		{"stuck-raft-has-its-own-method", "kvraft", "snapshots/install", []string{
-			`Server \d is the leader and calls Start`, `grade --lab raft`, `!--raft reference`,
+			`leader-gets-nothing`, `grade --lab raft`, `!--raft reference`,
 		}},
 		{"lock-reads-clock-before-get", "lock", "leases/sweep", []string{
-			`first received that value 0\.\d+ s earlier, but a lease lasts 2 s`, `now := time.Now\(\)`,
+			`overwrites-lease\(\d+, \d+, 0\.\d+, 2\)`, `now := time.Now\(\)`,
 			`!kv/client.go:\d+, in `,
 		}},
 		{"bugs-kv/release-forgets-token", "lock", "lock/one", []string{
-			`Release stores an empty value`, `in Release`, `Release must leave the token`, `!kv/client.go:\d+, in `,
+			`erases-token`, `in Release`, `Release must leave the token`, `!kv/client.go:\d+, in `,
 		}},
 	} {
 		t.Run(c.program, func(t *testing.T) {
@@ -55,7 +55,7 @@ func TestReportsOfServicesQuoteTheRightParty(t *testing.T) {
 				checkCauses(t, p, failed, cause)
 			}
 			var text strings.Builder
-			report.New(&text, report.Options{Hints: 1}).Brief(failed)
+			report.New(&text, report.Options{Hints: 1}).Brief(withIDs(failed))
 			checkText(t, text.String(), c.want...)
 		})
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -57,10 +58,6 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 			}
 			return
 		}
-		if f.Cause != nil && text == f.Cause.What.En {
-			checkCauses(t, p, failed, f.Cause) // causeSentences has the patterns for causes
-			return
-		}
 		wrong = append(wrong, fmt.Sprintf("no rule checks %q", text))
 	}
 
@@ -78,7 +75,19 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 		// checkUnwritten checks these conclusions.
 	case f.Cause != nil && slices.ContainsFunc(evidentSentences, func(s causeSentence) bool { return s.rule == f.Cause.Rule }):
 		checkCauses(t, p, failed, f.Cause)
-	case !f.Conclusion.IsZero():
+	case f.Conclusion.IsZero():
+	case f.Cause != nil && f.Conclusion == f.Cause.What:
+		flat := flatten(f.Cause.Sentence)
+		c.time, c.words = f.Time, nil
+		for _, arg := range flat.args {
+			c.words = append(c.words, fmt.Sprint(arg))
+		}
+		if isTrue := causeStatements[flat.key]; isTrue == nil {
+			checkCauses(t, p, failed, f.Cause)
+		} else if !isTrue(c) {
+			wrong = append(wrong, fmt.Sprintf("the trace doesn't confirm %q at %d", f.Conclusion, f.Time))
+		}
+	default:
 		judge(f.Time, f.Conclusion.En)
 	}
 
@@ -382,12 +391,6 @@ var statements = []statement{
 	}),
 
 	// Conclusions about elections.
-	newStatement("Server # votes twice in term #: for N and for N.", func(c *traceChecker) bool {
-		return c.number(2) != c.number(3) && c.hasVoted(c.number(0), c.number(2), c.number(1)) &&
-			c.hasVoted(c.number(0), c.number(3), c.number(1))
-	}),
-	newStatement("Server # votes for N in term #, but it has not saved this vote.", confirmsVote),
-	newStatement("Server # has voted for N in term #, but now it saves that term without the vote.", confirmsVote),
 	newStatement("N became leader, although it could talk to only # of the # other servers", func(c *traceChecker) bool {
 		n := 0
 		for peer := range c.servers {
@@ -396,31 +399,6 @@ var statements = []statement{
 			}
 		}
 		return n == c.number(1) && c.servers-1 == c.number(2) && 2*(n+1) <= c.servers
-	}),
-
-	// Conclusions about logs. These checks don't verify the contents of the saved state, which the tests of package
-	// observer cover.
-	newStatement("Server # has saved entry # of term #, but it votes for N, whose log is older.", func(c *traceChecker) bool {
-		return confirmsSavedEntry(c) && c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool {
-			return r.Peer == c.number(3) && isReply(r, "Vote")
-		})
-	}),
-	newStatement("Server # removes entry # from its saved log, although the entry doesn't conflict with the leader's log.", confirmsSavedEntry),
-	newStatement("Server # removes entry # from its saved log, although a server has already applied that entry.",
-		confirmsSavedEntry),
-	newStatement("Server # saves a state in which entry # is neither in the log nor in the snapshot.", confirmsSavedEntry),
-	newStatement("Server # confirms entry # to N, but its saved log doesn't have that entry.", func(c *traceChecker) bool {
-		return c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool {
-			return r.Peer == c.number(2) && isReply(r, "Append")
-		})
-	}),
-	newStatement("Server # applies entry #, but # of the # servers don't have it in their saved logs.", func(c *traceChecker) bool {
-		return c.hasApplied(c.number(0), c.number(1)) && c.number(3) == c.servers && 2*c.number(2) >= c.servers
-	}),
-	newStatement("Server # encodes a ANY without its field ANY, because that name begins with a lower-case letter.", func(c *traceChecker) bool {
-		return c.hasRecord(sim.RecPrint, c.number(0), func(r *sim.Record) bool {
-			return strings.Contains(string(r.Data), c.words[2]+" of "+c.words[1])
-		})
 	}),
 
 	// Conclusions about runs that make no progress.
@@ -489,6 +467,39 @@ var statements = []statement{
 	}),
 }
 
+// causeStatements holds checks for the causes that a grading finds without a second run, by the key of the sentence.
+// c.words holds its arguments. Unlike causeSentences, these checks read no variables or saved state, so they work for
+// a program of any design. The tests of package observer cover the contents of the saved state.
+var causeStatements = map[string]func(*traceChecker) bool{
+	"votes-twice": func(c *traceChecker) bool {
+		return c.number(2) != c.number(3) && c.hasVoted(c.number(0), c.number(2), c.number(1)) &&
+			c.hasVoted(c.number(0), c.number(3), c.number(1))
+	},
+	"votes-unsaved":      confirmsVote,
+	"saves-without-vote": confirmsVote,
+	"votes-despite-saved-entry": func(c *traceChecker) bool {
+		return confirmsSavedEntry(c) && c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool {
+			return r.Peer == c.number(3) && isReply(r, "Vote")
+		})
+	},
+	"removes-saved-entry":   confirmsSavedEntry,
+	"removes-applied-entry": confirmsSavedEntry,
+	"saves-gap":             confirmsSavedEntry,
+	"confirms-unsaved-entry": func(c *traceChecker) bool {
+		return c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool {
+			return r.Peer == c.number(2) && isReply(r, "Append")
+		})
+	},
+	"applies-unsaved-entry": func(c *traceChecker) bool {
+		return c.hasApplied(c.number(0), c.number(1)) && c.number(3) == c.servers && 2*c.number(2) >= c.servers
+	},
+	"omits-lower-case-field": func(c *traceChecker) bool {
+		return c.hasRecord(sim.RecPrint, c.number(0), func(r *sim.Record) bool {
+			return strings.Contains(string(r.Data), c.words[2]+" of "+c.words[1])
+		})
+	},
+}
+
 // hasVoted reports whether a server has voted for a candidate, which may be itself.
 func (c *traceChecker) hasVoted(voter, candidate, term int) bool {
 	return c.hasRecord(sim.RecSend, voter, func(r *sim.Record) bool {
@@ -529,7 +540,9 @@ func TestStatementsAreChecked(t *testing.T) {
 
 	f := failed.Failure
 	f.Steps[0].What.En = "server 0 crashes"
-	f.Conclusion.En = "Server 0 votes twice in term 1: for server 1 and for server 2."
+	twice := sentence.New("votes-twice", "%d, %d, %d, %d", "%d, %d, %d, %d", 0, 1, 1, 2)
+	f.Cause = &grader.Cause{Rule: "second-vote", What: twice.Text, Sentence: twice}
+	f.Conclusion = twice.Text
 	f.Evidence = append(f.Evidence, i18n.New("the moon is full", ""))
 	if wrong := checkStatements(t, p, failed); len(wrong) != 3 {
 		t.Errorf("expected three objections, found %q", wrong)

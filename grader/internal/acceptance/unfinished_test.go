@@ -70,8 +70,8 @@ func TestLostMessagesAreNoMissingCode(t *testing.T) {
 	}
 
 	var shown strings.Builder
-	report.New(&shown, report.Options{Hints: 2, Verbose: true}).Result(res)
-	for text, want := range map[string]bool{"Write this next": false, "rf.patience = ": true, "restarts without term": true} {
+	report.New(&shown, report.Options{Hints: 2, Verbose: true}).Result(allWithIDs(res))
+	for text, want := range map[string]bool{"Write this next": false, "rf.patience = ": true, ", term(": true} {
 		if strings.Contains(shown.String(), text) != want {
 			t.Errorf("the report has %q: got %t\n%s", text, !want, &shown)
 		}

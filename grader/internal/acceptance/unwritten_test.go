@@ -81,7 +81,8 @@ type diagnosisCase struct {
 	// function is the name of a function that the report must point at. If it is empty, the reported source lines
 	// aren't checked.
 	function string
-	// wantText is a regular expression for the failure's message, conclusion and first hint, joined by spaces.
+	// wantText is a regular expression for the failure's message, conclusion and first hint, joined by spaces. If the
+	// conclusion is the sentence of a cause, its data stands in its place, as in "lowers-term(1, 3, 2)".
 	wantText string
 	files    source
 }
@@ -123,6 +124,9 @@ func (d diagnosisCase) check(t *testing.T) *grader.TestResult {
 	f := failed.Failure
 	checkCauses(t, p, failed, f.Cause)
 	said := f.Message.En + " " + f.Conclusion.En
+	if f.Cause != nil && !f.Conclusion.IsZero() && f.Conclusion == f.Cause.What {
+		said = f.Message.En + " " + f.Cause.Sentence.Data()
+	}
 	if f.Cause == nil && f.KeyHistory != nil {
 		for _, row := range f.KeyHistory.Rows {
 			said += " " + row.What.En + " " + row.Mark.En
@@ -135,7 +139,7 @@ func (d diagnosisCase) check(t *testing.T) *grader.TestResult {
 		said += " " + f.Hints[0].En
 	}
 	if !regexp.MustCompile("(?s)" + d.wantText).MatchString(said) {
-		t.Errorf("the failure doesn't say %q", d.wantText)
+		t.Errorf("the failure doesn't say %q, but: %s", d.wantText, said)
 	}
 	if d.function != "" && !slices.Contains(functionsOf(f.Cause), d.function) {
 		t.Errorf("the cause has lines in %v, but none in %s", functionsOf(f.Cause), d.function)
@@ -172,29 +176,29 @@ func TestNextStepInSkeletons(t *testing.T) {
 	kvsrv := source(correctLock)
 	shards := source(correctShards2025)
 	checkNextSteps(t, []diagnosisCase{
-		{"raft", "raft election/initial", "ticker", "No server asks for votes", skeleton("raft")},
-		{"kv", "kv service/basic", "ticker", "No server asks for votes.*--raft reference", skeleton("kv")},
-		{"kv on reference", "kv service/basic reference", "Get", "package kv sends no RPC", skeleton("kv")},
-		{"lock", "lock lock/many", "Acquire", "Acquire doesn't write.*TestAndSet", skeleton("lock")},
-		{"kvsrv", "kvsrv basic/many", "Put", "package kvsrv sends no RPC", skeleton("kvlock")},
-		{"kvlock", "kvlock mutex/many", "Acquire", "Acquire doesn't write.*Put", skeleton("kvlock")},
-		{"shardkv", "shardkv shards/static", "InitConfig", "in InitConfig and Query", skeleton("shardkv")},
+		{"raft", "raft election/initial", "ticker", "no-elections", skeleton("raft")},
+		{"kv", "kv service/basic", "ticker", "no-elections.*--raft reference", skeleton("kv")},
+		{"kv on reference", "kv service/basic reference", "Get", `no-clerk-rpc\(kv,`, skeleton("kv")},
+		{"lock", "lock lock/many", "Acquire", "no-acquire.*TestAndSet", skeleton("lock")},
+		{"kvsrv", "kvsrv basic/many", "Put", `no-clerk-rpc\(kvsrv,`, skeleton("kvlock")},
+		{"kvlock", "kvlock mutex/many", "Acquire", "no-acquire.*Put", skeleton("kvlock")},
+		{"shardkv", "shardkv shards/static", "InitConfig", `no-stored-config\(InitConfig and Query`, skeleton("shardkv")},
 
-		{"raft 2021", "raft election/initial", "", "No server asks for votes", freshRaft("2021")},
-		{"raft 2025", "raft agreement/basic", "", "No server asks for votes", freshRaft("2025")},
-		{"kvraft 2024", "kvraft service/basic", "PutAppend", "package kvraft sends no RPC", freshService("2024")},
-		{"kvraft 2025", "kvraft service/basic", "Get", "package kvraft sends no RPC", freshService("2025")},
-		{"rsm 2025", "kvraft rsm/basic reference", "Submit", "Submit never calls Start", freshService("2025")},
-		{"kvsrv 2025", "kvsrv basic/many", "Put", "sends no RPC yet in Get and Put",
+		{"raft 2021", "raft election/initial", "", "no-elections", freshRaft("2021")},
+		{"raft 2025", "raft agreement/basic", "", "no-elections", freshRaft("2025")},
+		{"kvraft 2024", "kvraft service/basic", "PutAppend", `no-clerk-rpc\(kvraft,`, freshService("2024")},
+		{"kvraft 2025", "kvraft service/basic", "Get", `no-clerk-rpc\(kvraft,`, freshService("2025")},
+		{"rsm 2025", "kvraft rsm/basic reference", "Submit", "no-start-in-submit", freshService("2025")},
+		{"kvsrv 2025", "kvsrv basic/many", "Put", `no-clerk-rpc\(\w+, Get and Put`,
 			kvsrv.withBody("kvsrv1", "Clerk.Get", `return "", 0, rpc.ErrNoKey`).
 				withBody("kvsrv1", "Clerk.Put", "return rpc.ErrNoKey")},
-		{"kvlock 2025", "kvlock mutex/many", "Acquire", "Acquire doesn't write",
+		{"kvlock 2025", "kvlock mutex/many", "Acquire", "no-acquire",
 			kvsrv.withBody("lock", "Lock.Acquire", "").withBody("lock", "Lock.Release", "")},
-		{"controller 2024", "shardkv controller/basic", "Do", "handler is not written.*Start",
+		{"controller 2024", "shardkv controller/basic", "Do", "no-service-handler.*Start",
 			source(correctShards).withBody("shardctrler", "ShardCtrler.Do", "")},
-		{"shardkv 2024", "shardkv shards/static", "Do", "handler is not written.*Start",
+		{"shardkv 2024", "shardkv shards/static", "Do", "no-service-handler.*Start",
 			source(correctShards).withBody("shardkv", "ShardKV.Do", "")},
-		{"shardkv 2025", "shardkv shards/static reference", "Query", "in InitConfig and Query",
+		{"shardkv 2025", "shardkv shards/static reference", "Query", `no-stored-config\(InitConfig and Query`,
 			shards.withBody("shardctrler", "ShardCtrler.InitConfig", "").
 				withBody("shardctrler", "ShardCtrler.Query", "return nil")},
 	})
@@ -204,33 +208,33 @@ func TestNextStepInRaft(t *testing.T) {
 	raft := folder("correct")
 	without := func(method, body string) source { return raft.withBody("raft", "Raft."+method, body) }
 	checkNextSteps(t, []diagnosisCase{
-		{"elections", "raft election/initial", "ticker", "No server asks for votes", without("ticker", "")},
-		{"voting", "raft election/initial", "RequestVote", "handler is not written",
+		{"elections", "raft election/initial", "ticker", "no-elections", without("ticker", "")},
+		{"voting", "raft election/initial", "RequestVote", "no-vote-handler",
 			without("RequestVote", `fmt.Println(rf.me, args)`)},
-		{"GetState", "raft election/initial", "GetState", "returns a constant", without("GetState", "return 0, false")},
-		{"half of GetState", "raft election/initial", "GetState", "returns a constant",
+		{"GetState", "raft election/initial", "GetState", "no-get-state", without("GetState", "return 0, false")},
+		{"half of GetState", "raft election/initial", "GetState", "no-get-state",
 			without("GetState", "var leads bool\nreturn rf.currentTerm, leads")},
-		{"counting", "raft election/initial", "", "never read VoteGranted", raft.with(`!reply\.VoteGranted`, "true")},
+		{"counting", "raft election/initial", "", `no-vote-count\(VoteGranted`, raft.with(`!reply\.VoteGranted`, "true")},
 		{"heartbeats", "raft election/heartbeats", "becomeLeader", "next: the leader sends heartbeats",
 			checkout("y2025").with(`go rf\.heartbeats.*`, "")},
-		{"heartbeat handler", "raft election/heartbeats", "AppendEntries", "handler is not written",
+		{"heartbeat handler", "raft election/heartbeats", "AppendEntries", "no-append-handler",
 			without("AppendEntries", "")},
-		{"Start", "raft agreement/basic", "Start", "Start doesn't add", without("Start", "return -1, -1, true")},
-		{"sending entries", "raft agreement/basic", "", "carries no log entries",
+		{"Start", "raft agreement/basic", "Start", `no-start\(Start\)`, without("Start", "return -1, -1, true")},
+		{"sending entries", "raft agreement/basic", "", "no-entries-sent",
 			raft.with(`\tEntries: .*`, "", `len\(args\.Entries\)`, "0")},
-		{"storing entries", "raft agreement/basic", "AppendEntries", "never reads Entries",
+		{"storing entries", "raft agreement/basic", "AppendEntries", `no-entries-stored\(Entries`,
 			without("AppendEntries", "rf.resetElectionTimer()\nreply.Term = args.Term")},
-		{"commit", "raft agreement/basic", "", "doesn't advance commitIndex", raft.with(`rf\.commitIndex = `, "_ = ")},
-		{"applier", "raft agreement/basic", "applier", "nothing on applyCh",
+		{"commit", "raft agreement/basic", "", "no-commit", raft.with(`rf\.commitIndex = `, "_ = ")},
+		{"applier", "raft agreement/basic", "applier", "no-applier",
 			raft.with(`go rf\.applier\(\)`, "").withBody("raft", "Raft.InstallSnapshot", "")},
-		{"persist", "raft persistence/all_restart", "persist", "saves nothing", without("persist", "")},
-		{"calls of persist", "raft persistence/all_restart", "persist", "nothing calls persist",
+		{"persist", "raft persistence/all_restart", "persist", `no-persist\(`, without("persist", "")},
+		{"calls of persist", "raft persistence/all_restart", "persist", "no-persist-call",
 			raft.with(`(defer )?rf\.persist\(\)`, "")},
-		{"readPersist", "raft persistence/all_restart", "readPersist", "doesn't read its saved state",
+		{"readPersist", "raft persistence/all_restart", "readPersist", "no-read-persist",
 			without("readPersist", "")},
-		{"Snapshot", "raft compaction/basic", "Snapshot", "Snapshot is not written", without("Snapshot", "")},
-		{"sending snapshots", "raft compaction/install", "", "sends no snapshots", without("sendSnapshot", "")},
-		{"InstallSnapshot", "raft compaction/install", "InstallSnapshot", "handler is not written",
+		{"Snapshot", "raft compaction/basic", "Snapshot", "no-log-compaction", without("Snapshot", "")},
+		{"sending snapshots", "raft compaction/install", "", "no-snapshots-sent", without("sendSnapshot", "")},
+		{"InstallSnapshot", "raft compaction/install", "InstallSnapshot", "no-snapshot-handler",
 			without("InstallSnapshot", "")},
 	})
 }
@@ -239,31 +243,31 @@ func TestNextStepInServices(t *testing.T) {
 	kvsrv := source(correctLock)
 	kvraft := checkout("kvraft2025")
 	checkNextSteps(t, []diagnosisCase{
-		{"handlers", "kvsrv basic/answers", "", "handler is not written.*reply.Err",
+		{"handlers", "kvsrv basic/answers", "", "no-service-handler.*reply.Err",
 			kvsrv.withBody("kvsrv1", "KVServer.Get", "").withBody("kvsrv1", "KVServer.Put", "")},
-		{"retries", "kvsrv faults/retries", "Put", "doesn't retry yet in Put",
+		{"retries", "kvsrv faults/retries", "Put", `no-retries\(Put`,
 			kvsrv.withBody("kvsrv1", "Clerk.Put", `var reply rpc.PutReply
 			ck.clnt.Call(ck.server, "KVServer.Put", &rpc.PutArgs{Key: key, Value: value, Version: version}, &reply)
 			return reply.Err`)},
-		{"Release", "kvlock mutex/many", "Release", "Release doesn't write", kvsrv.withBody("lock", "Lock.Release", "")},
-		{"reader", "kvraft rsm/basic reference", "MakeRSM", "Nothing reads the commands", kvraft.with(`go rsm\.reader\(\)`, "")},
-		{"call of DoOp", "kvraft rsm/basic reference", "reader", "never calls DoOp", kvraft.with(`rsm\.sm\.DoOp`, "")},
-		{"waiting", "kvraft rsm/basic reference", "Submit", "doesn't wait",
+		{"Release", "kvlock mutex/many", "Release", "no-release", kvsrv.withBody("lock", "Lock.Release", "")},
+		{"reader", "kvraft rsm/basic reference", "MakeRSM", "no-apply-reader", kvraft.with(`go rsm\.reader\(\)`, "")},
+		{"call of DoOp", "kvraft rsm/basic reference", "reader", "no-do-op-call", kvraft.with(`rsm\.sm\.DoOp`, "")},
+		{"waiting", "kvraft rsm/basic reference", "Submit", "no-wait-for-commit",
 			kvraft.with(`r := <-w\.ch`, "r := result{err: rpc.OK}")},
-		{"waking", "kvraft rsm/basic reference", "reader", "nothing sends it", kvraft.with(`(\w+)\.ch <- `, "_, _ = $1, ")},
-		{"Submit in handlers", "kvraft service/basic reference", "", "don't pass any operation",
+		{"waking", "kvraft rsm/basic reference", "reader", "no-result-sent", kvraft.with(`(\w+)\.ch <- `, "_, _ = $1, ")},
+		{"Submit in handlers", "kvraft service/basic reference", "", "no-proposals",
 			kvraft.with(`kv\.rsm\.Submit\(\*args\)`, "rpc.Err(rpc.ErrWrongLeader), kv.DoOp(*args)")},
-		{"DoOp", "kvraft service/basic reference", "DoOp", "DoOp is not written",
+		{"DoOp", "kvraft service/basic reference", "DoOp", `no-do-op\(`,
 			kvraft.withBody("kvraft1", "KVServer.DoOp", "return nil")},
-		{"a case of DoOp", "kvraft service/basic reference", "DoOp", "PutArgs, but DoOp has no case",
+		{"a case of DoOp", "kvraft service/basic reference", "DoOp", `no-do-op-case\(.*PutArgs\)`,
 			kvraft.with(`(?s)case rpc\.PutArgs:.*?PutReply\{Err: rpc\.OK\}`, "")},
-		{"taking snapshots", "kvraft rsm_snapshots/snapshot reference", "reader", "takes no snapshots",
+		{"taking snapshots", "kvraft rsm_snapshots/snapshot reference", "reader", "no-service-snapshots",
 			kvraft.with(`(?s)if rsm\.maxraftstate > 0.*?\}`, "")},
-		{"Snapshot", "kvraft snapshots/recover reference", "Snapshot", "snapshot is empty",
+		{"Snapshot", "kvraft snapshots/recover reference", "Snapshot", "no-snapshot-data",
 			kvraft.withBody("kvraft1", "KVServer.Snapshot", "return nil").withBody("kvraft1", "KVServer.Restore", "")},
-		{"Restore", "kvraft snapshots/recover reference", "Restore", "Restore is not written",
+		{"Restore", "kvraft snapshots/recover reference", "Restore", "no-restore",
 			kvraft.withBody("kvraft1", "KVServer.Restore", "")},
-		{"snapshots from Raft", "kvraft snapshots/install reference", "reader", "doesn't handle snapshots",
+		{"snapshots from Raft", "kvraft snapshots/install reference", "reader", "no-snapshots-from-raft",
 			kvraft.with(`if msg\.SnapshotValid \{\s+rsm.*\s+continue\s+\}`, "")},
 	})
 }
@@ -278,21 +282,21 @@ func TestNextStepInShards(t *testing.T) {
 	steps := shards.with(`// Move moves a shard`, "func (ck *Clerk) FreezeShard() bool { return true }\n\n$0",
 		`if !shardgrp\.Move\(`, "if !shardgrp.MakeClerk(nil, nil).FreezeShard() && !shardgrp.Move(")
 	checkNextSteps(t, []diagnosisCase{
-		{"clerk", moves, "Put", "asks no group", shards.withBody("shardkv1", "Clerk.Put", `return ""`)},
-		{"clerk of a group", moves, "Put", "package shardgrp sends no RPC",
+		{"clerk", moves, "Put", "no-group-request", shards.withBody("shardkv1", "Clerk.Put", `return ""`)},
+		{"clerk of a group", moves, "Put", `no-clerk-rpc\(shardgrp,`,
 			shards.withBody("shardgrp", "Clerk.Put", `return "", false`)},
-		{"ChangeConfigTo", moves, "ChangeConfigTo", "does nothing yet",
+		{"ChangeConfigTo", moves, "ChangeConfigTo", "no-config-change",
 			shards.withBody("shardctrler", "ShardCtrler.ChangeConfigTo", "")},
-		{"moves", moves, "ChangeConfigTo", "moves no shards", shards.withBody("shardctrler", "ShardCtrler.finish", "").
+		{"moves", moves, "ChangeConfigTo", "no-shard-moves", shards.withBody("shardctrler", "ShardCtrler.finish", "").
 			withBody("shardctrler", "ShardCtrler.ChangeConfigTo",
 				"_, v, _ := sck.Get(current)\nsck.Put(current, next.String(), v)")},
-		{"a step of a move", moves, "FreezeShard", "no RPC yet in FreezeShard", steps},
-		{"ErrWrongGroup", moves, "DoOp", "no group answers ErrWrongGroup",
+		{"a step of a move", moves, "FreezeShard", `no-clerk-rpc\(\w+, FreezeShard`, steps},
+		{"ErrWrongGroup", moves, "DoOp", "no-wrong-group",
 			shards.with(`Err: rpc\.ErrWrongGroup`, "Err: rpc.ErrNoKey")},
-		{"InitController", "shardkv recovery/unfinished reference", "InitController", "does nothing yet",
+		{"InitController", "shardkv recovery/unfinished reference", "InitController", "no-controller-recovery",
 			shards.withBody("shardctrler", "ShardCtrler.InitController", "")},
-		{"configurations 2024", moves, "StartServer", "don't ask the controller", old.with(`go kv\.lead\(\)`, "")},
-		{"moves 2024", moves, "lead", "send each other no shards", old.withBody("shardkv", "ShardKV.ask", "return nil")},
+		{"configurations 2024", moves, "StartServer", "no-config-polling", old.with(`go kv\.lead\(\)`, "")},
+		{"moves 2024", moves, "lead", "no-shard-transfer", old.withBody("shardkv", "ShardKV.ask", "return nil")},
 	})
 }
 
@@ -302,19 +306,19 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 	t.Parallel()
 	kvraft := checkout("kvraft2025")
 	shards := source(correctShards2025)
-	const maybe = "takes effect, but the clerk returns ErrVersion.*must then return ErrMaybe"
+	const maybe = "hides-maybe.*must then return ErrMaybe"
 	for _, d := range []diagnosisCase{
 		{"ErrMaybe in kvsrv", "kvsrv faults/retries", "Put", maybe, fromProgram("bugs-kvsrv/clerk-hides-the-doubt")},
 		{"ErrMaybe in kvraft", "kvraft service/unreliable", "Put", maybe, kvraft.with(`again = true`, "")},
 		{"ErrMaybe between groups", "shardkv shards/walk", "Put", maybe, shards.with(`maybe \|\| again`, "again")},
 		{"clerk changes the error", "kvsrv basic/answers", "Put",
-			"returns ErrVersion from Put, but the last reply that it received was ErrNoKey", fromProgram("clerk-changes-the-error")},
-		{"clerk changes the value", "kvraft service/basic reference", "Get", "none of its replies contains",
+			`changes-error\(\d+, ErrVersion, Put, ErrNoKey\)`, fromProgram("clerk-changes-the-error")},
+		{"clerk changes the value", "kvraft service/basic reference", "Get", "changes-value",
 			kvraft.with(`return reply\.Value,`, `return reply.Value + "x",`)},
-		{"clerk gives up", "kvsrv faults/retries", "Put", "gives up and returns ErrMaybe.*Requests sent: 2",
+		{"clerk gives up", "kvsrv faults/retries", "Put", `gives-up-without-reply\(\d+, 2\)`,
 			fromProgram("bugs-kvsrv/put-is-sent-twice")},
 		{"Submit registers late", "shardkv shards/group_crashes", "Submit",
-			"Raft delivers the entry, but Submit never gets the result.*before it has registered", fromProgram("submit-registers-late")},
+			`misses-result\(\d+, Submit\).*before it has registered`, fromProgram("submit-registers-late")},
 		{"Submit gives up", "kvraft rsm/leader_partition reference", "", "In all other cases it keeps waiting",
 			fromProgram("rsm-gives-up-early")},
 		{"shard arrives empty", "shardkv shards/group_crashes reference", "", `→ group \d+ Move\{Step:"install"[^→]* with "`,
@@ -323,14 +327,14 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 			fromProgram("bugs-shardkv/clerk-keeps-its-configuration")},
 		{"ErrMaybe in a lock", "kvlock loss/one", "Acquire", "ErrMaybe. Read the key again",
 			fromProgram("bugs-kvlock/own-name-not-recognized")},
-		{"no search for the leader", "kvraft service/basic reference", "", "returns ErrWrongLeader.*next server",
+		{"no search for the leader", "kvraft service/basic reference", "", `returns-refusal\(\d+, ErrWrongLeader.*next server`,
 			kvraft.with(` && reply\.Err != rpc\.ErrWrongLeader`, "")},
 		{"result of another Op", "kvraft rsm/leader_partition reference", "Submit",
 			"another operation.*must return ErrWrongLeader",
 			fromProgram("submit-takes-any-result")},
-		{"lost Op", "kvraft rsm/leader_partition reference", "Submit", "keeps waiting.*GetState",
+		{"lost Op", "kvraft rsm/leader_partition reference", "Submit", "waits-while-deposed.*GetState",
 			kvraft.with(`go rsm\.watch\(\)`, "")},
-		{"snapshot not restored", "kvraft rsm_snapshots/snapshot", "MakeRSM", "without restoring it.*ReadSnapshot",
+		{"snapshot not restored", "kvraft rsm_snapshots/snapshot", "MakeRSM", "skips-restore.*ReadSnapshot",
 			kvraft.with(`if snapshot := persister.*\s+sm\.Restore.*\s+\}`, "")},
 		{"Restore without a snapshot", "kvraft rsm/basic", "MakeRSM", "although there is no snapshot",
 			kvraft.with(`; len\(snapshot\) > 0`, "; true")},

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -158,7 +158,7 @@ func (o *Observer) checkGap(n int, old *disk) bool {
 		return false
 	}
 
-	o.reportWrongStep(LogGap, n, nil, i18n.Sprintf(
+	o.reportWrongStep(LogGap, n, nil, sentence.New("saves-gap",
 		"Server %d saves a state in which entry %d is neither in the log nor in the snapshot.",
 		"服务器 %d 保存的状态里，条目 %d 既不在日志中，也不在快照中。", n, next.index))
 	return true
@@ -178,7 +178,7 @@ func (o *Observer) checkDropped(n int, old *disk) {
 		leaderHasIt := led && o.termIsAtMost(leader, term) && e.disks&(1<<leader) != 0
 		matchesLeader := e.term == term || leaderHasIt
 		if matchesLeader && (committed || o.termIsAtMost(n, term)) {
-			o.reportWrongStep(EntryDropped, n, e, i18n.Sprintf(
+			o.reportWrongStep(EntryDropped, n, e, sentence.New("removes-saved-entry",
 				"Server %d removes entry %d from its saved log, although the entry doesn't conflict with the leader's log.",
 				"服务器 %d 从已保存的日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", n, e.index))
 			return
@@ -186,7 +186,8 @@ func (o *Observer) checkDropped(n int, old *disk) {
 		if committed {
 			// A correct follower does this too if its leader lacks the entry. The mistake is then an earlier vote or commit.
 			o.addPendingRisk(n, e)
-			o.report(EntryDropped, n, e, Evidence{Index: e.index, isConsequence: true}, i18n.Sprintf(
+			o.report(EntryDropped, n, e, Evidence{Index: e.index, isConsequence: true}, sentence.New(
+				"removes-applied-entry",
 				"Server %d removes entry %d from its saved log, although a server has already applied that entry.",
 				"服务器 %d 从已保存的日志中删除了条目 %d，但已有服务器应用过该条目。", n, e.index))
 			return
@@ -205,7 +206,7 @@ func (o *Observer) checkConfirmation(c *schema.Call) {
 	}
 
 	if e := o.entries[request.Entries[len(request.Entries)-1].Command]; o.lacks(n, e) {
-		o.reportWrongStep(EntryUnsaved, n, e, i18n.Sprintf(
+		o.reportWrongStep(EntryUnsaved, n, e, sentence.New("confirms-unsaved-entry",
 			"Server %d confirms entry %d to server %d, but its saved log doesn't have that entry.",
 			"服务器 %d 向服务器 %[3]d 确认了条目 %[2]d，但它保存的日志里没有这个条目。", n, e.index, leader))
 	}
@@ -224,7 +225,7 @@ func (o *Observer) handleApply(r *sim.Record) {
 	}
 
 	if lack := len(o.serversWithout(e)); 2*lack >= len(o.servers) {
-		o.reportWrongStep(AppliedEarly, r.Node, e, i18n.Sprintf(
+		o.reportWrongStep(AppliedEarly, r.Node, e, sentence.New("applies-unsaved-entry",
 			"Server %d applies entry %d, but %d of the %d servers don't have it in their saved logs.",
 			"服务器 %d 应用了条目 %d，但 %[4]d 台服务器中有 %[3]d 台保存的日志里没有它。", r.Node, e.index, lack, len(o.servers)))
 	}

@@ -1,7 +1,7 @@
 package observer
 
 import (
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
 
@@ -21,7 +21,7 @@ func (o *Observer) checkAppendReply(c *schema.Call, a arrival) {
 	switch {
 	case c.Confirmed() && mismatch:
 		if len(q.Entries) > 0 || o.checksHeartbeats {
-			o.reportLog(NoMatch, c.To, Evidence{Index: index, Call: c}, i18n.Sprintf(
+			o.reportLog(NoMatch, c.To, Evidence{Index: index, Call: c}, sentence.New("accepts-without-saved-previous",
 				"Server %d accepts server %d's %s, although its saved log lacked the previous entry, number %d of term %d.",
 				"服务器 %d 接受了服务器 %d 的 %s，但它保存的日志里没有前一个条目，即任期 %[5]d 的条目 %[4]d。",
 				c.To, c.From, c.Method, index, previous.term))
@@ -47,7 +47,7 @@ func (o *Observer) checkEntriesStored(c *schema.Call, previous int64) {
 
 	for k, e := range entries {
 		if i := previous + 1 + int64(k); log.lacks(position{i, e.Term}) {
-			o.reportLog(WrongEntry, c.To, Evidence{Index: i, Call: c}, i18n.Sprintf(
+			o.reportLog(WrongEntry, c.To, Evidence{Index: i, Call: c}, sentence.New("confirms-conflicting-entry",
 				"Server %d confirms entry %d of term %d, but it keeps an entry of term %d at that index.",
 				"服务器 %d 确认了任期 %[3]d 的条目 %[2]d，却在该索引保留着任期 %[4]d 的条目。", c.To, i, e.Term, log.at(i).Term))
 			return
@@ -62,7 +62,7 @@ func (o *Observer) checkSnapshotSaved(c *schema.Call, previous int64) {
 	s := &o.servers[c.To]
 	missing := s.disk.log.known && s.disk.log.last() < s.lastSnapshot
 	if missing && previous == s.lastSnapshot && !s.paused && o.now-s.appliedAt > longestPause {
-		o.reportLog(SnapshotUnsaved, c.To, Evidence{Call: c}, i18n.Sprintf(
+		o.reportLog(SnapshotUnsaved, c.To, Evidence{Call: c}, sentence.New("installs-unsaved-snapshot",
 			"Server %d has installed the snapshot up to index %d, but its saved snapshot and log end at index %d.",
 			"服务器 %d 安装了截至索引 %d 的快照，但它保存的快照和日志只到索引 %d。", c.To, s.lastSnapshot, s.disk.log.last()))
 	}
@@ -84,7 +84,7 @@ func (o *Observer) checkRefusal(c *schema.Call, a arrival, previous position) {
 		}
 	}
 
-	o.reportLog(LeaderRefused, c.To, Evidence{Call: c}, i18n.Sprintf(
+	o.reportLog(LeaderRefused, c.To, Evidence{Call: c}, sentence.New("refuses-next-entries",
 		"Server %d refuses server %d's %s, although its saved log ends with the previous entry, number %d of term %d.",
 		"服务器 %d 拒绝了服务器 %d 的 %s，但它保存的日志正好止于前一个条目，即任期 %[5]d 的条目 %[4]d。",
 		c.To, c.From, c.Method, previous.index, previous.term))

@@ -3,7 +3,7 @@ package observer
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -59,7 +59,7 @@ func (s *server) settledLog() savedLog {
 }
 
 // reportLog reports a wrong step that was found by comparing logs, unless it may be the consequence of another one.
-func (o *Observer) reportLog(rule Rule, n int, evidence Evidence, what i18n.Text) {
+func (o *Observer) reportLog(rule Rule, n int, evidence Evidence, what sentence.Sentence) {
 	first := slices.IndexFunc(o.steps, func(s WrongStep) bool { return s.Rule.Row().DamagesLog })
 	if o.hiddenEntries || (first >= 0 && o.steps[first].Rule != rule) {
 		return
@@ -150,7 +150,7 @@ func (o *Observer) handleNewEntry(n int, e *entry) {
 // checkEntryTerm checks that server n has saved e with the term of its leader.
 func (o *Observer) checkEntryTerm(n int, e *entry, saved schema.Entry) {
 	if saved.Term != e.term {
-		o.reportLog(WrongEntry, n, Evidence{Index: e.index}, i18n.Sprintf(
+		o.reportLog(WrongEntry, n, Evidence{Index: e.index}, sentence.New("saves-wrong-entry-term",
 			"Server %d has saved entry %d with term %d, but that entry was created in term %d.",
 			"服务器 %d 保存的条目 %d 任期为 %d，但该条目是在任期 %d 创建的。", n, e.index, saved.Term, e.term))
 	}
@@ -182,11 +182,11 @@ func (o *Observer) checkTruncation(n int, old, now savedLog) {
 		}
 
 		if i == now.base {
-			o.reportLog(ConflictKept, n, Evidence{Index: i}, i18n.Sprintf(
+			o.reportLog(ConflictKept, n, Evidence{Index: i}, sentence.New("saves-conflicting-tail",
 				"Server %d saves a snapshot that conflicts with its entry %d, but it keeps the entries after that one.",
 				"服务器 %d 保存的快照与它的条目 %d 冲突，它却保留了其后的条目。", n, i))
 		} else {
-			o.reportLog(TailKept, n, Evidence{Index: i}, i18n.Sprintf(
+			o.reportLog(TailKept, n, Evidence{Index: i}, sentence.New("keeps-next-entry",
 				"Server %d replaces its entry %d with one of term %d, but it keeps the next entry, which has term %d.",
 				"服务器 %d 把条目 %d 替换成了任期 %d 的条目，却保留了其后任期为 %d 的条目。", n, i, term, now.at(i+1).Term))
 		}
@@ -210,7 +210,7 @@ func (o *Observer) checkPlaces(n int) {
 		before := started[i-1]
 		overrides := e.index <= before.index && e.term != before.term
 		if e.index != before.index+1 && !overrides {
-			o.reportLog(WrongEntry, n, Evidence{Index: e.index}, i18n.Sprintf(
+			o.reportLog(WrongEntry, n, Evidence{Index: e.index}, sentence.New("saves-out-of-order",
 				"Server %d saves a log in which entry %d comes right after entry %d.",
 				"服务器 %d 保存的日志里，条目 %d 紧跟在条目 %d 之后。", n, e.index, before.index))
 			return

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/request"
@@ -17,7 +18,20 @@ type WrongStep struct {
 	Server int       `json:"server"`
 	What   i18n.Text `json:"what"` // a description in one sentence
 
+	// Sentence holds the ID and the arguments of What, for our tests. Results don't store it.
+	Sentence sentence.Sentence `json:"-"`
+
 	isConsequence bool
+}
+
+func newWrongStep(rule Rule, time sim.Time, server int, what sentence.Sentence) WrongStep {
+	return WrongStep{Rule: rule, Time: time, Server: server, What: what.Text, Sentence: what}
+}
+
+// IsSameStep reports whether a and b describe one action. It ignores Sentence, which a step from a stored result lacks.
+func IsSameStep(a, b WrongStep) bool {
+	return a.Rule == b.Rule && a.Time == b.Time && a.Server == b.Server && a.What == b.What &&
+		a.isConsequence == b.isConsequence
 }
 
 // IsConsequence reports whether a correct server can take the step after another server's mistake. Such a step is still
@@ -144,15 +158,16 @@ func (o *Observer) WrongSteps() []WrongStep {
 
 // reportWrongStep is like report, and also offers the step to the running test as a Risk. e is the affected log entry,
 // or nil. Risks steer tests, so saved failures replay only as long as the same steps are Risks.
-func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
+func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what sentence.Sentence) {
 	o.addPendingRisk(n, e)
 	o.report(rule, n, e, Evidence{Index: cmp.Or(e, new(entry)).index}, what)
 }
 
 // report records that server n did something that Raft forbids, and calls the callbacks. e is the log entry that could
 // now be lost, or nil.
-func (o *Observer) report(rule Rule, n int, e *entry, evidence Evidence, what i18n.Text) {
-	step := WrongStep{Rule: rule, Time: o.now, Server: n, What: what, isConsequence: evidence.isConsequence}
+func (o *Observer) report(rule Rule, n int, e *entry, evidence Evidence, what sentence.Sentence) {
+	step := newWrongStep(rule, o.now, n, what)
+	step.isConsequence = evidence.isConsequence
 	if o.OnWrongStep != nil {
 		o.OnWrongStep(step, evidence)
 	}

@@ -254,8 +254,8 @@ func TestDroppedEntryIsNotSaidToMatchALeaderThatLacksIt(t *testing.T) {
 	s.setStatus(1, 6, sim.Follower)
 	s.save(1, 6, -1)
 
-	const want = "Server 1 removes entry 1 from its saved log, although a server has already applied that entry."
-	if steps := s.WrongSteps(); len(steps) != 1 || steps[0].What.En != want || !IsConsequence(steps[0]) {
+	const want = "removes-applied-entry(1, 1)"
+	if steps := s.WrongSteps(); len(steps) != 1 || steps[0].Sentence.Data() != want || !IsConsequence(steps[0]) {
 		t.Errorf("got %v, expected the consequence %q", steps, want)
 	}
 }

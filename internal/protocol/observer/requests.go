@@ -3,7 +3,7 @@ package observer
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -61,7 +61,8 @@ func (o *Observer) checkLastEntry(c *schema.Call, index int64) {
 	case campaignSince-s.installedAt <= longestPause: // CondInstallSnapshot may have run after the request was built
 	case q.Term.Is(o.termAt(log, log.last())): // the server has just won, and has accepted a command
 	case index != log.last():
-		o.reportLog(WrongRequest, c.From, Evidence{Call: c, Field: q.Index.Name()}, i18n.Sprintf(
+		o.reportLog(WrongRequest, c.From, Evidence{Call: c, Field: q.Index.Name()}, sentence.New(
+			"misstates-last-index",
 			"Server %d asks for votes as if its log ended with entry %d, but its saved log ends with entry %d.",
 			"服务器 %d 请求投票时声称日志止于条目 %d，但它保存的日志止于条目 %d。", c.From, index, log.last()))
 	default:
@@ -73,7 +74,8 @@ func (o *Observer) checkLastEntry(c *schema.Call, index int64) {
 func (o *Observer) checkLogTerm(c *schema.Call, log savedLog, index int64) {
 	field := c.Request().LogTerm
 	if term := o.termAt(log, index); term > 0 && field.Known() && !field.Is(term) {
-		o.reportLog(WrongRequest, c.From, Evidence{Index: index, Call: c, Field: field.Name()}, i18n.Sprintf(
+		o.reportLog(WrongRequest, c.From, Evidence{Index: index, Call: c, Field: field.Name()}, sentence.New(
+			"misstates-entry-term",
 			"Server %d sends %s with %s %d, but the entry that it describes, number %d, has term %d.",
 			"服务器 %d 发出的 %s 中 %s 为 %d，但它所指的条目 %d 属于任期 %d。",
 			c.From, c.Method, field.Name(), field.Or(0), index, term))
@@ -98,7 +100,7 @@ func (o *Observer) checkLeaderRequest(c *schema.Call, index int64) {
 	}
 	for k, e := range q.Entries {
 		if i := index + 1 + int64(k); log.has(i) && e.Term > 0 && log.at(i) != e {
-			o.reportLog(WrongRequest, c.From, Evidence{Index: i, Call: c}, i18n.Sprintf(
+			o.reportLog(WrongRequest, c.From, Evidence{Index: i, Call: c}, sentence.New("sends-changed-entry",
 				"Server %d sends an entry for index %d that differs from the one that it had as the leader of term %d.",
 				"服务器 %d 为索引 %d 发出的条目，与它担任任期 %d 的领导者时该处的条目不同。", c.From, i, q.Term.Or(0)))
 			break
@@ -116,7 +118,8 @@ func (o *Observer) checkLeaderCommit(c *schema.Call, log savedLog) {
 	}
 	e := o.entries[log.at(index).Command]
 	if e.appliedIn == 0 && 2*len(o.serversWithout(e)) >= len(o.servers) {
-		o.reportLog(WrongCommit, c.From, Evidence{Index: index, Call: c, Field: commit.Name()}, i18n.Sprintf(
+		o.reportLog(WrongCommit, c.From, Evidence{Index: index, Call: c, Field: commit.Name()}, sentence.New(
+			"announces-unsaved-commit",
 			"Server %d announces that entry %d is committed, although no majority has saved it.",
 			"服务器 %d 宣布条目 %d 已经提交，但多数派还没有保存它。", c.From, index))
 	}
@@ -129,7 +132,8 @@ func (o *Observer) checkSnapshotData(c *schema.Call, index int64) {
 		return
 	}
 	if d, err := wire.ParseDigest(q.Blobs[0]); err == nil && int64(d.Index) != index {
-		o.reportLog(WrongSnapshot, c.From, Evidence{Call: c, Field: q.Index.Name()}, i18n.Sprintf(
+		o.reportLog(WrongSnapshot, c.From, Evidence{Call: c, Field: q.Index.Name()}, sentence.New(
+			"misstates-snapshot-index",
 			"Server %d sends a snapshot that ends at index %d as if it ended at index %d.",
 			"服务器 %d 把截至索引 %d 的快照当作截至索引 %d 的快照发了出去。", c.From, d.Index, index))
 	}

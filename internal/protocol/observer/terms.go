@@ -3,7 +3,7 @@ package observer
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -44,11 +44,11 @@ func (o *Observer) checkReplyTerm(c *schema.Call, a arrival) {
 	switch {
 	case term <= 0: // the request may not have been filled in
 	case term < a.term && c.SaysYes() && q.Kind != schema.Snapshot:
-		o.report(OldRequest, n, nil, Evidence{Call: c}, i18n.Sprintf(
+		o.report(OldRequest, n, nil, Evidence{Call: c}, sentence.New("accepts-outdated-request",
 			"Server %d has reached term %d, but it accepts server %d's %s of term %d.",
 			"服务器 %d 已经进入任期 %d，却接受了服务器 %d 在任期 %[5]d 发出的 %[4]s。", n, a.term, c.From, c.Method, term))
 	case term < a.term && hidesTerm(c) && (!mayDisregard || c.Reply().Term.Above(0)):
-		o.report(TermHidden, n, nil, Evidence{Call: c}, i18n.Sprintf(
+		o.report(TermHidden, n, nil, Evidence{Call: c}, sentence.New("hides-term",
 			"Server %d has reached term %d, but its reply to an outdated %s says term %d.",
 			"服务器 %d 已经进入任期 %d，它对过期的 %s 的回复里却写着任期 %d。", n, a.term, c.Method, c.Reply().Term.Or(0)))
 	case mayDisregard && !c.SaysYes(), c.Reply().Term.Above(term - 1):
@@ -58,7 +58,7 @@ func (o *Observer) checkReplyTerm(c *schema.Call, a arrival) {
 
 	overdue := a.term == term && o.now-s.termSince > longestSaveDelay
 	if overdue && c.Confirmed() && c.Reply().Term.Is(term) && s.disk.LacksTerm(term) {
-		o.report(TermUnsaved, n, nil, Evidence{Call: c}, i18n.Sprintf(
+		o.report(TermUnsaved, n, nil, Evidence{Call: c}, sentence.New("accepts-in-unsaved-term",
 			"Server %d accepts %s in term %d, but it has not saved that term.",
 			"服务器 %d 在任期 %[3]d 接受了 %[2]s，却还没有保存该任期。", n, c.Method, term))
 	}
@@ -117,10 +117,12 @@ func (o *Observer) checkTermAdopted(n int, running sim.Time) {
 	}
 
 	s.higher = nil
-	what := i18n.Sprintf("Server %d is still in term %d, although it has answered %s of term %d.",
+	what := sentence.New("lags-behind-request",
+		"Server %d is still in term %d, although it has answered %s of term %d.",
 		"服务器 %d 仍停留在任期 %d，尽管它已经回复过任期 %[4]d 的 %[3]s。", n, s.term, h.call.Method, h.term)
 	if h.call.Returned > 0 {
-		what = i18n.Sprintf("Server %d is still in term %d, although a reply to its %s had term %d.",
+		what = sentence.New("lags-behind-reply",
+			"Server %d is still in term %d, although a reply to its %s had term %d.",
 			"服务器 %d 仍停留在任期 %d，尽管它的 %s 收到过任期为 %d 的回复。", n, s.term, h.call.Method, h.term)
 	}
 	o.report(TermIgnored, n, nil, Evidence{Call: h.call}, what)
@@ -144,7 +146,7 @@ func (s *server) noteSnapshotTerm(c *schema.Call, a arrival) {
 func (o *Observer) checkSnapshotTerm(n int) {
 	s := &o.servers[n]
 	if c := s.oldSnapshots[s.disk.snapshot]; c != nil {
-		o.report(OldRequest, n, nil, Evidence{Call: c}, i18n.Sprintf(
+		o.report(OldRequest, n, nil, Evidence{Call: c}, sentence.New("installs-outdated-snapshot",
 			"Server %d has reached term %d, but it installs the snapshot that server %d sent in term %d.",
 			"服务器 %d 已经进入任期 %d，却安装了服务器 %d 在任期 %d 发出的快照。", n, s.term, c.From, c.Request().Term.Or(0)))
 	}

@@ -5,7 +5,7 @@ package observer
 // after voting, but all servers wait at least 300 ms after a heartbeat, then the vote did not reset the timer.
 
 import (
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -105,8 +105,8 @@ func (all *timers) wrongSteps() []WrongStep {
 	if g == nil || all.shortestWait < 2*heartbeatInterval {
 		return nil
 	}
-	return []WrongStep{{Rule: TimerKept, Time: g.givenAt, Server: g.voter, What: i18n.Sprintf(
+	return []WrongStep{newWrongStep(TimerKept, g.givenAt, g.voter, sentence.New("vote-keeps-timer",
 		"Server %d votes for server %d, and starts an election only %d ms later. The servers of this run wait at least %d ms after they confirm a leader's request. A vote must restart the election timer too.",
 		"服务器 %d 投票给服务器 %d，仅 %d ms 之后就发起了选举。这次运行中，各服务器确认领导者的请求之后至少会等待 %d ms。投出选票时同样要重置选举计时器。",
-		g.voter, g.candidate, int((g.electionAt-g.givenAt)/sim.Millisecond), int(all.shortestWait/sim.Millisecond))}}
+		g.voter, g.candidate, int((g.electionAt-g.givenAt)/sim.Millisecond), int(all.shortestWait/sim.Millisecond)))}
 }

@@ -1,7 +1,7 @@
 package observer
 
 import (
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
 
@@ -23,7 +23,7 @@ type candidacy struct {
 // reportWrongVote reports that server n cast a vote that Raft forbids. If `late` is true, the candidate had already
 // won, so the vote changes nothing and is not reported. The server is still noted as a good target for a fault (a
 // Risk), because it may mishandle other votes too.
-func (o *Observer) reportWrongVote(rule Rule, n int, late bool, what i18n.Text) {
+func (o *Observer) reportWrongVote(rule Rule, n int, late bool, what sentence.Sentence) {
 	if late {
 		o.addPendingRisk(n, nil)
 	} else {
@@ -91,7 +91,7 @@ type doubleVote struct {
 }
 
 func (o *Observer) reportDoubleVote(n int, d doubleVote) {
-	o.reportWrongVote(SecondVote, n, d.first.late || d.second.late, i18n.Sprintf(
+	o.reportWrongVote(SecondVote, n, d.first.late || d.second.late, sentence.New("votes-twice",
 		"Server %d votes twice in term %d: for server %d and for server %d.",
 		"服务器 %d 在任期 %d 投了两次票：分别投给服务器 %d 和服务器 %d。", n, d.term, d.first.candidate, d.second.candidate))
 }
@@ -143,14 +143,14 @@ func (o *Observer) checkGrantedVote(c *schema.Call) {
 		// The disk overrules the count. Its numbers may match by chance, though, and a restart would show that.
 		o.addPendingRisk(n, nil)
 	case noSave || voterDisk.LacksVote(term, candidate):
-		o.reportWrongVote(VoteUnsaved, n, late, i18n.Sprintf(
+		o.reportWrongVote(VoteUnsaved, n, late, sentence.New("votes-unsaved",
 			"Server %d votes for server %d in term %d, but it has not saved this vote.",
 			"服务器 %d 在任期 %[3]d 投票给服务器 %[2]d，却还没有保存这一票。", n, candidate, term))
 	}
 
 	// Compare the logs only if the voter's last entry did not change while it handled the request.
 	if e := request.lastEntryAtArrival; e == voterDisk.lastEntry() && o.hasOlderLog(c, e) {
-		o.reportWrongVote(VoteForOldLog, n, late, i18n.Sprintf(
+		o.reportWrongVote(VoteForOldLog, n, late, sentence.New("votes-despite-saved-entry",
 			"Server %d has saved entry %d of term %d, but it votes for server %d, whose log is older.",
 			"服务器 %d 保存了任期 %[3]d 的条目 %[2]d，却投票给日志更旧的服务器 %[4]d。", n, e.index, e.term, candidate))
 	}
@@ -174,7 +174,7 @@ func (o *Observer) checkVoteKept(n int, old *disk) {
 	s := &o.servers[n]
 	v, voted := s.votes[s.term]
 	if voted && s.disk.ClearsVote(&old.State, s.term, v.candidate) && o.termIsAtMost(n, s.term+1) {
-		o.reportWrongVote(VoteForgotten, n, v.late, i18n.Sprintf(
+		o.reportWrongVote(VoteForgotten, n, v.late, sentence.New("saves-without-vote",
 			"Server %d has voted for server %d in term %d, but now it saves that term without the vote.",
 			"服务器 %d 在任期 %[3]d 投票给了服务器 %[2]d，现在保存该任期时却去掉了这一票。", n, v.candidate, s.term))
 	}
@@ -193,7 +193,7 @@ func (o *Observer) checkOwnVoteSaved(c *schema.Call) {
 	explained := o.hasReported(VoteForgotten) || o.hasReported(VoteUnsaved) || o.hasReported(SecondVote)
 	v, voted := s.votes[s.term]
 	if voted && v.candidate == n && !explained && s.disk.LacksVote(s.term, n) && o.neededOwnVote(n, s.term) {
-		o.report(OwnVoteUnsaved, n, nil, Evidence{Call: c}, i18n.Sprintf(
+		o.report(OwnVoteUnsaved, n, nil, Evidence{Call: c}, sentence.New("leads-unsaved",
 			"Server %d leads term %d, but it has not saved its vote for itself.",
 			"服务器 %d 是任期 %d 的领导者，却还没有保存投给自己的一票。", n, s.term))
 	}
@@ -218,7 +218,7 @@ func (o *Observer) checkRefusedVote(c *schema.Call, a arrival) {
 	lastTerm := o.termAt(a.log, last)
 	upToDate := q.LogTerm.Above(lastTerm) || (q.LogTerm.Is(lastTerm) && q.StartIndex().Above(last-1))
 	if lastTerm > 0 && upToDate {
-		o.reportLog(VoteRefused, n, Evidence{Call: c}, i18n.Sprintf(
+		o.reportLog(VoteRefused, n, Evidence{Call: c}, sentence.New("refuses-free-vote",
 			"Server %d refuses server %d its vote in term %d, although the vote is free and the candidate's log is up to date.",
 			"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管它还没有投票，而且候选人的日志足够新。", n, c.From, term))
 	}

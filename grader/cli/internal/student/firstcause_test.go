@@ -56,10 +56,15 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 
 	var status, stdout strings.Builder
 	run := report.New(&stdout, report.Options{}).Start(&status, true)
-	run.FirstCause(<-shown)
+	first := <-shown
+	run.FirstCause(first)
 	run.Stop()
-	for _, want := range []string{"persistence/two_candidates fails", "doesn't save its vote", "rf.votedFor = args.CandidateID"} {
-		if !strings.Contains(status.String(), want) {
+	cause := first.Failure.Cause
+	if cause == nil || cause.Sentence.ID != "loses-unsaved" || cause.Rule != "vote-lost" {
+		t.Fatalf("want a vote that isn't saved, got %+v", cause)
+	}
+	for _, want := range []string{"persistence/two_candidates fails", cause.What.En, "rf.votedFor = args.CandidateID"} {
+		if !strings.Contains(strings.Join(strings.Fields(status.String()), " "), want) {
 			t.Errorf("expected %q in:\n%s", want, status.String())
 		}
 	}

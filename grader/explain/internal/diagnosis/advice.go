@@ -25,7 +25,7 @@ func Locate(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, ste
 	}
 
 	c := newCause(ruleNamed(string(step.Rule)), grader.CauseHarmless, step.Time, step.Server)
-	c.Rule, c.What = string(step.Rule), step.What
+	c.Rule, c.What, c.Sentence = string(step.Rule), step.What, step.Sentence
 	c.addLines(f.lines())
 	if c.Lines == nil {
 		return nil
@@ -40,7 +40,7 @@ func (r *replay) findStep(step observer.WrongStep) (found *finding) {
 	r.observer.OnWrongStep = func(seen observer.WrongStep, e observer.Evidence) {
 		n := len(r.findings)
 		r.handleWrongStep(seen, e)
-		if seen != step || found != nil {
+		if !observer.IsSameStep(seen, step) || found != nil {
 			return
 		}
 		found = r.findingFor(step, r.findings[:n], r.findings[n:])

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/roles"
@@ -55,6 +56,9 @@ func (c *Cause) setKind(kind grader.CauseKind) {
 	c.Kind = kind
 	c.Title = kind.Title()
 }
+
+// say sets the sentence that describes the mistake.
+func (c *Cause) say(s sentence.Sentence) { c.What, c.Sentence = s.Text, s }
 
 // IsSilentRaft reports whether a service is stuck because Raft delivers nothing. c may be nil.
 func IsSilentRaft(c *grader.Cause) bool { return c != nil && c.Rule == raftSilent.name }
@@ -223,7 +227,7 @@ func FindLinked(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema,
 func (r *replay) causeOf(f *finding, kind grader.CauseKind, lines []Line) *Cause {
 	c := newCause(f.rule, kind, r.Time(f.at), f.server)
 	c.Rule = cmp.Or(string(f.observed), c.Rule)
-	c.What = f.message
+	c.say(f.message)
 	c.hint = f.hint
 	c.link = f.link
 	c.Lost = nameOf(f.lost)
@@ -268,7 +272,7 @@ func Observed(steps []observer.WrongStep, broken check.Property, restarted bool)
 		if topics[0]&rule.topics != 0 && (restarted || !rule.needsRestart) && !observer.IsConsequence(s) {
 			c := newCause(rule, grader.CauseUnrelated, s.Time, s.Server)
 			c.Rule = string(s.Rule)
-			c.What = s.What
+			c.say(s.Sentence)
 			return c
 		}
 	}

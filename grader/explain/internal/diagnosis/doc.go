@@ -87,9 +87,10 @@
 //     correct server may show it for a while. If several stalls fit the same topic, the earliest in the list wins.
 //  3. Add a case to ruleCases in rules_test.go, with and without the mistake. script_test.go defines the actions that
 //     a case can use. Run this package's tests.
-//  4. Add the rule's message, with a check against the simulator's trace, to a list such as electionSentences in
-//     grader/internal/acceptance/sentences_*_test.go. sentences_test.go explains the placeholders.
-//     TestEveryRuleHasPatterns in that package detects a missing message, and "make verdicts" runs your check.
+//  4. Add a check of the rule's message against the simulator's trace to a list such as electionSentences in
+//     grader/internal/acceptance/sentences_*_test.go. Its key is the ID that you passed to report, and it gets the
+//     message's arguments. TestEverySentenceHasACheck in that package detects a missing check, and "make verdicts"
+//     runs yours.
 //  5. Plant a bug for the rule in grader/testdata/bugs, and run "make verdicts BUGS=NAME" with the bug's name. Check
 //     that the bug's new row in grader/testdata/verdicts.txt names your rule and the right line.
 package diagnosis

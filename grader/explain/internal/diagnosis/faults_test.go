@@ -106,7 +106,7 @@ func TestAGoroutineThatWaitsInAWrapperIsNotTheHolder(t *testing.T) {
 	}
 
 	c := Deadlock(recorder.Trace(), "Mutex held for 5 us by a.acquire at a.go:3", 0)
-	if want := "On server 0, vote returns without releasing its lock."; c == nil || c.What.En != want {
+	if want := "returns-with-lock(0, vote)"; c == nil || c.Sentence.Data() != want {
 		t.Errorf("got %+v, want %q", c, want)
 	}
 }

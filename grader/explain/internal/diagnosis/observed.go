@@ -30,7 +30,7 @@ func (r *replay) handleWrongStep(step observer.WrongStep, e observer.Evidence) {
 func (r ruleContext) reportObserved(s *server, step observer.WrongStep, e observer.Evidence) {
 	at := r.now
 	c := r.newCall(e.Call)
-	f := r.reportText(s, at, func() []Line { return r.showObserved(step, e, at) }, step.What)
+	f := r.reportSentence(s, at, func() []Line { return r.showObserved(step, e, at) }, step.Sentence)
 	f.marking(func() *place.Place { return r.placeObserved(step, e, at) })
 	f.observed = step.Rule
 

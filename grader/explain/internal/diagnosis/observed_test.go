@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/internal/check"
@@ -74,6 +73,6 @@ func TestASaveInMakeIsNotSaidToHaveTheOldState(t *testing.T) {
 			s.save(2, nil)
 		})
 	})
-	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), termLost)
-	golden.NewTranscript(t).Add("no word of the last save", strings.Join(said, "\n"))
+	said := reportedText(newReplay(s.Trace(), scriptRoles(), nil, replayRules), termLost)
+	golden.NewTranscript(t).Add("no word of the last save", said)
 }

@@ -48,7 +48,7 @@ func (c *Cause) listsPlace() bool {
 //     crash erased, and f is another term that was not saved.
 //   - Both have the same rule and wording, a program can make this mistake in several places, and f is not harmless.
 func (f *finding) isSameMistake(first *finding) bool {
-	sameSentence := f.rule.canRecur && f.rule == first.rule && f.format == first.format
+	sameSentence := f.rule.canRecur && f.rule == first.rule && f.ownID == first.ownID
 	return f.rule == first.latentRule || (sameSentence && (f.isHarmless == nil || !f.isHarmless()))
 }
 

@@ -52,7 +52,7 @@ func TestAWrongTermFromStartIsNoLostElection(t *testing.T) {
 		t.Errorf("got %q, want no claim about the election", said)
 	}
 	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), startResult)
-	if want := "On server 0, Start returns term 7, but currentTerm is 1."; strings.Join(said, "") != want {
+	if want := "start-returns-wrong-term(0, 7, currentTerm, 1)"; strings.Join(said, "") != want {
 		t.Errorf("got %q, want %q", said, want)
 	}
 }
@@ -68,7 +68,7 @@ func TestAVoteForAnOldLogNamesAWrongSnapshotTerm(t *testing.T) {
 		s.call(2, 1, s.becomeCandidate(2, 2), votesFor(2, 2), true)
 	})
 	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), voteForOldLog)
-	if want := "It has stored term 0 for the last entry of its snapshot."; !strings.Contains(strings.Join(said, ""), want) {
+	if want := "stored-snapshot-term(0)"; !strings.Contains(strings.Join(said, ""), want) {
 		t.Errorf("got %q, want %q", said, want)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -141,10 +142,10 @@ func (p *Polling) Cause() *Cause {
 	worst := slices.MaxFunc(p.loops, func(a, b *pollingLoop) int { return cmp.Compare(a.wakeUps, b.wakeUps) })
 	c := newCause(ruleNamed(string(check.NoBusyLoop)), grader.CauseWaste, worst.line.Time, worst.line.Server)
 	c.addLines([]Line{worst.line})
-	c.What = i18n.Sprintf(
+	c.say(sentence.New("polls",
 		"Polling slows down the grading: a goroutine wakes up %d times per second. "+
 			"Let it sleep for 10 ms, or wait with a sync.Cond.",
 		"轮询拖慢了评分：有一个 goroutine 每秒醒来 %d 次。请让它每次休眠 10 毫秒，或改用 sync.Cond 等待。",
-		int64(sim.Time(worst.wakeUps)*sim.Second/max(1, worst.slept)))
+		int64(sim.Time(worst.wakeUps)*sim.Second/max(1, worst.slept))))
 	return c
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/internal/place"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -123,8 +124,8 @@ type finding struct {
 	server  int
 	at      int   // the position of the mistake in the execution trace
 	term    int64 // the term that the mistake concerns, usually the server's own, or 0 if it is unknown
-	message i18n.Text
-	format  string // the message's English format string, or "" if package observer wrote the message
+	message sentence.Sentence
+	ownID   string // the ID that the rule gave to the message, or "" if package observer wrote the message
 	lines   lineFinder
 	place   placeFinder // nil if the message is about no statement
 	// omission, if not nil, returns the missing code that the message is about, or nil. It is called like `place`.
@@ -207,19 +208,20 @@ type ruleContext struct {
 // maxFindings limits the number of findings per run, to bound memory use.
 const maxFindings = 20_000
 
-// report adds a finding about server s at the given trace position, and returns the finding. en and zh are the English
-// and Chinese format strings of the message. Their first argument is the server's ID, and args holds the rest.
-func (r ruleContext) report(s *server, at int, lines lineFinder, en, zh string, args ...any) *finding {
+// report adds a finding about server s at the given trace position, and returns the finding. id names the message for its
+// check in package acceptance. en and zh are its English and Chinese format strings. Their first argument is the
+// server's ID, and args holds the rest.
+func (r ruleContext) report(s *server, at int, lines lineFinder, id, en, zh string, args ...any) *finding {
 	if len(r.findings) >= maxFindings {
 		return new(finding)
 	}
-	f := r.reportText(s, at, lines, i18n.Sprintf(en, zh, append([]any{s.id}, args...)...))
-	f.format = en
+	f := r.reportSentence(s, at, lines, sentence.New(id, en, zh, append([]any{s.id}, args...)...))
+	f.ownID = id
 	return f
 }
 
-// reportText is like the method report, but takes a message that is already formatted.
-func (r ruleContext) reportText(s *server, at int, lines lineFinder, what i18n.Text) *finding {
+// reportSentence is like the method report, but takes a message that is already formatted.
+func (r ruleContext) reportSentence(s *server, at int, lines lineFinder, what sentence.Sentence) *finding {
 	f := &finding{
 		rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.reportedTerm),
 		message: what, lines: lines,

@@ -24,7 +24,7 @@ var noReturn = &rule{
 			if !slices.ContainsFunc(r.Statements, inFunction(function)) {
 				return
 			}
-			r.report(s, called, func() []Line { return r.showStuckCall(s, function, called) },
+			r.report(s, called, func() []Line { return r.showStuckCall(s, function, called) }, "has-not-returned",
 				"On server %d, %s has not returned after %d ms.",
 				"在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).isHarmless = never
 		}
@@ -58,18 +58,19 @@ var startResult = &rule{
 
 		switch {
 		case located && comparable && index != c.Index:
-			r.report(s, r.now, r.blameStartResult(c),
+			r.report(s, r.now, r.blameStartResult(c), "start-returns-wrong-index",
 				"Server %d puts a command at index %d of its log, but Start returns index %d.",
 				"服务器 %d 把命令放在日志的索引 %d，Start 却返回索引 %d。", index, c.Index,
 			).marking(r.markStartResult(c)).isHarmless = func() bool { return r.renumbers }
 		case r.Term != "" && r.neverHadDuring(s, c, r.Term, c.Term):
 			// A lab may tolerate a wrong term, so it explains only a failure at this very call.
 			returned := r.Time(r.now)
-			r.report(s, r.now, r.blameStartResult(c), "On server %d, Start returns term %d, but %s is %d.",
+			r.report(s, r.now, r.blameStartResult(c), "start-returns-wrong-term",
+				"On server %d, Start returns term %d, but %s is %d.",
 				"在服务器 %d 上，Start 返回了任期 %d，但 %s 是 %d。", c.Term, nameOf(r.Term), r.Number(s.id, r.Term, r.now),
 			).marking(r.markStartResult(c)).isHarmless = func() bool { return returned < r.End }
 		case r.ViolatedAfter(r.now):
-			r.report(s, r.now, r.blameStartResult(c),
+			r.report(s, r.now, r.blameStartResult(c), "start-returns",
 				"Server %d accepts a command, and Start returns index %d and term %d.",
 				"服务器 %d 接受了命令，Start 返回索引 %d 和任期 %d。", c.Index, c.Term,
 			).marking(r.markStartResult(c))
@@ -98,6 +99,7 @@ var uncommitted = &rule{
 	title: titleUncommitted,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		r.report(s, r.now, r.blameEarlyApply(s, m.index, r.blameWrite(s, r.Named.Commit, allElements)),
+			"applies-uncommitted",
 			"Server %d applies entry %d before any leader may commit it.", "服务器 %d 应用了条目 %d，而此时还没有领导者可以提交它。", m.index,
 		).marking(r.markEarlyApply(s, m.index))
 	},
@@ -120,7 +122,7 @@ var applyOrder = &rule{
 		switch {
 		case m.isWrongSnapshot(): // the rule wrongSnapshot reports this case
 		case m.Kind == sim.RecApplySnapshot && m.index < s.applied:
-			f := r.report(s, at, order,
+			f := r.report(s, at, order, "applies-old-snapshot",
 				"Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
 				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied,
 			).marking(r.markApply(s))
@@ -132,7 +134,8 @@ var applyOrder = &rule{
 				f.hint = hintAppliedSnapshot
 			}
 		case r.isOutOfOrder(s, m) && r.findUnreadableSnapshot(s) < 0:
-			r.report(s, at, order, "Server %d sends index %d on applyCh, but the next index must be %d.",
+			r.report(s, at, order, "applies-out-of-order",
+				"Server %d sends index %d on applyCh, but the next index must be %d.",
 				"服务器 %d 向 applyCh 发送了索引 %d，但下一个索引应该是 %d。", m.index, s.applied+1,
 			).marking(r.markApplyOrder(s, m))
 		}
@@ -164,20 +167,20 @@ var wrongCommand = &rule{
 		switch {
 		case m.Kind != sim.RecApply || r.isOutOfOrder(s, m):
 		case m.differs && comparable && !r.renumbers:
-			r.report(s, at, func() []Line { return r.showField(at, "Command") },
+			r.report(s, at, func() []Line { return r.showField(at, "Command") }, "applies-other-command",
 				"Server %d hands its service a command for index %d that differs from the one in its log.",
 				"服务器 %d 为索引 %d 交给服务的命令，与它日志中该处的命令不同。", m.index,
 			).marking(r.markCommand(s))
 		case m.command != 0 && m.command == s.command:
 			r.report(s, at, func() []Line {
 				return append(r.showChange(s.id, r.Named.Log, at), r.showField(at, "Command")...)
-			}, "Server %d hands its service the same command for the indexes %d and %d.",
+			}, "applies-same-command", "Server %d hands its service the same command for the indexes %d and %d.",
 				"服务器 %d 为索引 %d 和 %d 交给服务的是同一条命令。", s.applied, m.index,
 			).marking(r.markApply(s))
 		case len(r.starts.All) == 0:
 			r.report(s, at, func() []Line {
 				return append(r.showField(at, "Command"), r.showChange(s.id, r.Named.Log, at)...)
-			},
+			}, "applies-unstarted-command",
 				"Server %d hands its service entry %d as a command, although nobody has called Start.",
 				"服务器 %d 把条目 %d 当作命令交给了服务，但还没有人调用过 Start。", m.index,
 			).marking(r.markApply(s))
@@ -215,7 +218,7 @@ var commitIgnored = &rule{
 	title: title{en: "A follower ignores leaderCommit", zh: "跟随者忽略了 leaderCommit"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
 		if c, at := r.findUnapplied(s); c != nil && r.ignoresCommit(s, c) {
-			r.report(s, at, func() []Line { return r.showMissedCommit(c) },
+			r.report(s, at, func() []Line { return r.showMissedCommit(c) }, "ignores-commit",
 				"Server %d accepts a request which says that entry %d is committed, but its %s stays at %d.",
 				"服务器 %d 接受的请求表明条目 %d 已经提交，它的 %s 却停在 %d。", committedBy(c), nameOf(r.Commit), s.commit,
 			).marking(func() *place.Place { return r.placeUpdate(r.inHandler(c), r.Commit) }).isHarmless = never
@@ -229,7 +232,7 @@ var notApplied = &rule{
 	title: title{en: "A committed entry isn't applied", zh: "已提交的条目没有被应用"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
 		report := func(c *call, index int64, at int) {
-			r.report(s, at, func() []Line { return r.showMissedApply(s, c, index) },
+			r.report(s, at, func() []Line { return r.showMissedApply(s, c, index) }, "never-applies",
 				"Server %d knows that entry %d is committed, but its service gets no further than index %d.",
 				"服务器 %d 知道条目 %d 已经提交，但它的服务一直停在索引 %d。", index, s.applied,
 			).marking(func() *place.Place { return r.placeMissedApply(s, c, index) }).isHarmless = never

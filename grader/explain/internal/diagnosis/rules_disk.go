@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/internal/place"
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -25,7 +25,9 @@ import (
 // wasSaved is true if the server already had the value at its last save, so the mistake is in encoding or decoding.
 // Otherwise a save is missing. In that case, `confirmed` is the RPC in which the server acknowledged the value, or
 // nil.
-func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, wasSaved bool, confirmed *call) *finding {
+func (r ruleContext) reportLoss(
+	s *server, c crash, v variable, what sentence.Sentence, wasSaved bool, confirmed *call,
+) *finding {
 	if wasSaved {
 		return r.reportNotRestored(s, v, what)
 	}
@@ -36,7 +38,7 @@ func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, 
 		}
 		return r.showUnsaved(s, v, c.old.at)
 	}
-	f := r.report(s, max(0, r.Version(s.id, v, c.old.at).At), lines,
+	f := r.report(s, max(0, r.Version(s.id, v, c.old.at).At), lines, "loses-unsaved",
 		"Server %d doesn't save %v, and loses it in a crash at %.3f s.",
 		"服务器 %d 没有保存%v，在 %.3f s 崩溃时把它丢失了。", what, r.seconds(r.bootOf(s.at)))
 	f.lost = v
@@ -44,7 +46,7 @@ func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, 
 }
 
 // reportNotRestored reports that s restarts without a value that its variable v had at the last save.
-func (r ruleContext) reportNotRestored(s *server, v variable, what i18n.Text) *finding {
+func (r ruleContext) reportNotRestored(s *server, v variable, what sentence.Sentence) *finding {
 	at := s.at
 	lastSave := slices.Max(append(slices.Clip(s.saves), -1))
 	lines := func() []Line { return r.showAction(r.findRestore(s, v, at), r.findEncode(v, lastSave)) }
@@ -52,10 +54,11 @@ func (r ruleContext) reportNotRestored(s *server, v variable, what i18n.Text) *f
 	var f *finding
 	if s.savedInMake {
 		// The trace has no values until Make returns, so the server may have saved before it restored v.
-		f = r.report(s, at, lines, "Server %d restarts without %v, which it had before a crash.",
+		f = r.report(s, at, lines, "restarts-without", "Server %d restarts without %v, which it had before a crash.",
 			"服务器 %d 重启后丢失了%v，而它崩溃前还有。", what)
 	} else {
-		f = r.report(s, at, lines, "Server %d restarts without %v, which it had when it last saved its state.",
+		f = r.report(s, at, lines, "restarts-without-saved",
+			"Server %d restarts without %v, which it had when it last saved its state.",
 			"服务器 %d 重启后丢失了%v，而它最后一次保存状态时还有。", what)
 	}
 	f.lost = v
@@ -88,7 +91,7 @@ var termLost = &rule{
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.term < s.sentTerm {
 			wasSaved := c.savedTerm(s.sentTerm)
-			f := r.reportLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.sentTerm), wasSaved, nil)
+			f := r.reportLoss(s, c, r.Term, sentence.New("term", "term %d", "任期 %d", s.sentTerm), wasSaved, nil)
 			f.term, f.lostTerm = s.term, s.sentTerm
 			if !wasSaved {
 				f.latentRule = termUnsaved
@@ -106,7 +109,7 @@ var termUnsaved = &rule{
 	onTermSent: func(r ruleContext, s *server, term int64) {
 		at := r.now
 		if !r.mayHaveSavedTerm(s, term) {
-			r.report(s, at, func() []Line { return r.showUnsaved(s, r.Term, at) },
+			r.report(s, at, func() []Line { return r.showUnsaved(s, r.Term, at) }, "sends-unsaved-term",
 				"Server %d sends a message in term %d, but it has not saved that term.",
 				"服务器 %d 在任期 %d 发出了消息，却还没有保存该任期。", term,
 			).marking(func() *place.Place { return r.placeLastChange(s, r.Term, at) })
@@ -139,7 +142,8 @@ var voteLost = &rule{
 		}
 
 		if given := s.votes[term]; len(given) > 0 && vote == int64(given[0].From) && s.vote != vote {
-			what := i18n.Sprintf("its vote for server %d in term %d", "任期 %[2]d 投给服务器 %[1]d 的一票", vote, term)
+			what := sentence.New("vote",
+				"its vote for server %d in term %d", "任期 %[2]d 投给服务器 %[1]d 的一票", vote, term)
 			wasSaved := c.savedVote(term, vote)
 			r.reportLoss(s, c, r.Vote, what, wasSaved, nil).inTerm(term).isHarmless = func() bool { return !s.votedTwice(term) }
 		}
@@ -200,7 +204,7 @@ var entryLost = &rule{
 		inMemory := c.saved.log.Known && !c.saved.log.Lacks(l.index, l.term)
 		onDisk := r.observer.HasEntry(&c.disk, l.index, l.term)
 		wasSaved := inMemory || onDisk
-		f := r.reportLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed)
+		f := r.reportLoss(s, c, r.Named.Log, sentence.New("entry", "entry %d", "条目 %d", l.index), wasSaved, confirmed)
 		f.term, f.lastIndex = c.old.term, l.index
 		f.isHarmless = r.harmlessIfRegained(s, l.index, l.term)
 		if !wasSaved {
@@ -230,7 +234,7 @@ var entryUnsaved = &rule{
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		lines := func() []Line { return append(r.showUnsaved(s, r.Named.Log, at), r.showAction(r.findAnswer(w.call))...) }
-		f := r.reportText(s, at, lines, w.What)
+		f := r.reportSentence(s, at, lines, w.Sentence)
 		f.marking(func() *place.Place { return r.placeLastChange(s, r.Named.Log, at) })
 		f.isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	},
@@ -249,7 +253,7 @@ var logGap = &rule{
 		gap := now.log.Base > s.snapshotIndex+min(1, s.snapshotIndex)
 		if r.SameIndexes && readable && gap {
 			at := r.now
-			f := r.report(s, at, func() []Line { return r.showSnapshotSave(s, at) },
+			f := r.report(s, at, func() []Line { return r.showSnapshotSave(s, at) }, "saves-wrong-snapshot",
 				"Server %d saves a log that begins after index %d, with %v as its snapshot.",
 				"服务器 %d 保存的日志从索引 %d 之后开始，一起保存的快照却是%v。", now.log.Base, snapshotText(now.snapshot))
 			r.aboutSnapshotData(f).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
@@ -258,7 +262,8 @@ var logGap = &rule{
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		lines := func() []Line { return r.showSnapshotSave(s, at) }
-		r.aboutSnapshotData(r.reportText(s, at, lines, w.What)).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+		f := r.reportSentence(s, at, lines, w.Sentence)
+		r.aboutSnapshotData(f).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	},
 }
 
@@ -269,7 +274,7 @@ var oldSnapshot = &rule{
 	onChange: func(r ruleContext, s *server, old state) {
 		if was := old.log.Base; r.logsKnown(s, old) && s.log.Base < was && was > 0 {
 			at := s.at
-			f := r.report(s, at, r.blameWrite(s, r.Layout.Base, allElements),
+			f := r.report(s, at, r.blameWrite(s, r.Layout.Base, allElements), "moves-log-start-back",
 				"Server %d moves the start of its log back from index %d to %d.",
 				"服务器 %d 把日志的起点从索引 %d 退回到了 %d。", was+1, s.log.Base+1)
 			f.marking(func() *place.Place { return r.placeLastChange(s, r.Layout.Base, at) })
@@ -285,7 +290,7 @@ var wrongSnapshot = &rule{
 	title: titleWrongSnapshot,
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if l := r.findLoss(s, c); l != nil && l.snapshot {
-			what := i18n.Sprintf("its snapshot's index %d", "快照的索引 %d", c.old.log.Base)
+			what := sentence.New("snapshot-index", "its snapshot's index %d", "快照的索引 %d", c.old.log.Base)
 			f := r.reportLoss(s, c, r.Layout.Base, what, c.saved.log.Base > s.log.Base, nil)
 			f.isHarmless = r.harmlessIfRegained(s, l.index, l.term)
 		}
@@ -306,12 +311,14 @@ var wrongSnapshot = &rule{
 			return
 		}
 
-		var restarted i18n.Text
+		var restarted sentence.Sentence
 		if len(s.crashes) > 0 {
-			restarted = i18n.Sprintf(" It restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
+			restarted = sentence.New("restarted-at",
+				" It restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
 		}
 		f := r.report(s, r.now,
 			func() []Line { return append(r.showSnapshotUpdate(s, c.Sent), r.showRequestField(c, "Data")...) },
+			"sends-wrong-snapshot",
 			"Server %d sends %v as the snapshot up to index %d.%v",
 			"服务器 %d 把%v当作截至索引 %d 的快照发了出去。%v", snapshotText(data), c.index(), restarted)
 		r.aboutSnapshotData(f)
@@ -320,7 +327,7 @@ var wrongSnapshot = &rule{
 		if m.isWrongSnapshot() {
 			at := r.now
 			lines := func() []Line { return append(r.showWrongSnapshotField(s, m, at), r.showSnapshotUpdate(s, at)...) }
-			f := r.report(s, at, lines,
+			f := r.report(s, at, lines, "applies-wrong-snapshot",
 				"Server %d hands its service %v as the snapshot up to index %d.",
 				"服务器 %d 把%v当作截至索引 %d 的快照交给了服务。", snapshotText(m.Data), m.index)
 			r.aboutSnapshotData(f)
@@ -337,6 +344,7 @@ var unreadableSnapshot = &rule{
 		if saved := r.findUnreadableSnapshot(s); saved >= 0 && r.isOutOfOrder(s, m) {
 			// The place of the mistake is wherever the bytes came from, which the trace doesn't record.
 			r.report(s, r.now, func() []Line { return r.showAction(r.findInGoroutine(saved, isSave)) },
+				"restarts-with-unreadable-snapshot",
 				"Server %d restarts with a saved snapshot that its service never passed to Snapshot, and can't read.",
 				"服务器 %d 重启时，已保存的快照不是服务传给 Snapshot 的数据，服务无法读取。")
 		}
@@ -364,14 +372,14 @@ func (m applyMsg) isWrongSnapshot() bool {
 }
 
 // snapshotText describes the bytes of a snapshot.
-func snapshotText(data []byte) i18n.Text {
+func snapshotText(data []byte) sentence.Sentence {
 	if len(data) == 0 {
-		return i18n.New("empty data", "空数据")
+		return sentence.New("empty-data", "empty data", "空数据")
 	}
 	if d, err := wire.ParseDigest(data); err == nil {
-		return i18n.Sprintf("the data for index %d", "索引 %d 的数据", d.Index)
+		return sentence.New("data-for-index", "the data for index %d", "索引 %d 的数据", d.Index)
 	}
-	return i18n.New("data that no service produced", "并非由服务生成的数据")
+	return sentence.New("foreign-data", "data that no service produced", "并非由服务生成的数据")
 }
 
 // savingRules are the rules about a missing or incomplete save. Their paths show the saves that did happen.

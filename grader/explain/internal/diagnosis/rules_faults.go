@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/roles"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -150,8 +151,8 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	if returnedAt := r.findReturnWithLock(lockedAt, last); returnedAt >= 0 {
 		c.Rule = lockKept.name
 		c.setKind(grader.CauseWrong)
-		c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.",
-			"在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name)
+		c.say(sentence.New("returns-with-lock", "On server %d, %s returns without releasing its lock.",
+			"在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name))
 		c.addLines(append(r.showAction(returnedAt), lockLines...))
 		c.setPlace(place.Returns(t, returnedAt))
 		return c
@@ -162,8 +163,9 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	if deferred := r.findDeferredUnlock(lockedAt, last); deferred >= 0 {
 		c.Rule = lockedTwice.name
 		c.setKind(grader.CauseWrong)
-		c.What = i18n.Sprintf("On server %d, %s waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
-			"在服务器 %d 上，%s 在等待自己已经持有的锁。它用 defer 推迟的 Unlock 要到函数返回时才会执行。", server, lock.Function.Name.Name)
+		c.say(sentence.New("waits-for-own-lock",
+			"On server %d, %s waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
+			"在服务器 %d 上，%s 在等待自己已经持有的锁。它用 defer 推迟的 Unlock 要到函数返回时才会执行。", server, lock.Function.Name.Name))
 		c.addLines(append(r.show(i18n.New("unlocks only when the function returns", "函数返回时才解锁"), deferred), lockLines...))
 		return c
 	}
@@ -354,8 +356,9 @@ func Unexported(code *exectrace.Code, warning string, server int, time sim.Time)
 	}
 
 	c := newCause(unexported, grader.CauseWrong, time, server)
-	c.What = i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
-		"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1])
+	c.say(sentence.New("omits-lower-case-field",
+		"Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
+		"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1]))
 	c.addLines([]Line{declarationLine(code, m[1], fields[i].Pos())})
 	return c
 }

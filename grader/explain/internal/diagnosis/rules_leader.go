@@ -15,7 +15,7 @@ package diagnosis
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
 
@@ -31,7 +31,7 @@ var wrongRequest = &rule{
 		}
 
 		if field := c.request.LogTerm; term > 0 && c.logTerm() != term {
-			f := r.report(s, r.now, r.blameLogTerm(c, term, !s.log.Has(last)),
+			f := r.report(s, r.now, r.blameLogTerm(c, term, !s.log.Has(last)), "misstates-last-term",
 				"Server %d asks for votes with %s %d, but its last entry, number %d, has term %d.",
 				"服务器 %d 请求投票时 %s 为 %d，但它的最后一个条目 %d 属于任期 %d。", field.Name(), c.logTerm(), last, term)
 			f.marking(r.markLogTerm(c, term, !s.log.Has(last)))
@@ -56,7 +56,7 @@ var wrongRequest = &rule{
 		isComparable := r.SameIndexes && r.Named.Commit != "" && !r.CommitIsAhead
 		aboveOwn := c.commit() > r.Number(s.id, r.Named.Commit, r.now)
 		if isComparable && aboveOwn && r.lacksMajority(s, leader, c.commit()) {
-			r.report(s, r.now, func() []Line { return r.showRequestField(c, commit.Name()) },
+			r.report(s, r.now, func() []Line { return r.showRequestField(c, commit.Name()) }, "sends-early-commit",
 				"Server %d sends %s %d, although no majority has that entry.",
 				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit(),
 			).marking(r.markRequestField(c, commit.Name())).upTo(c.commit())
@@ -83,7 +83,7 @@ func (r ruleContext) checkPreviousTerm(s *server, leader *leadership, c *call) {
 		return
 	}
 
-	r.report(s, r.now, r.blameLogTerm(c, want, i == s.log.Base),
+	r.report(s, r.now, r.blameLogTerm(c, want, i == s.log.Base), "misstates-previous-term",
 		"Server %d sends %s with %s %d, but its entry %d has term %d.",
 		"服务器 %d 发出的 %s 中 %s 为 %d，但它的条目 %d 属于任期 %d。", c.Method, q.LogTerm.Name(), c.logTerm(), i, want,
 	).marking(r.markLogTerm(c, want, i == s.log.Base)).isHarmless = func() bool {
@@ -99,7 +99,7 @@ func (r ruleContext) checkSentEntries(s *server, leader *leadership, c *call) {
 	for k, e := range c.request.Entries {
 		i := c.index() + 1 + int64(k)
 		if want := leader.log[i]; e.Term > 0 && want > 0 && want != e.Term {
-			r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") },
+			r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") }, "sends-wrong-entry-term",
 				"Server %d sends an entry of term %d for index %d. In its log as the leader of term %d, that entry has term %d.",
 				"服务器 %d 为索引 %[3]d 发出了任期 %[2]d 的条目，但在它担任任期 %[4]d 的领导者时的日志里，该条目属于任期 %[5]d。", e.Term, i, c.term(), want,
 			).marking(r.markRequestField(c, "Entries")).isHarmless = r.harmlessIfRegained(r.servers[c.To], i, want)
@@ -173,6 +173,7 @@ var matchTooHigh = &rule{
 		for _, m := range r.findMiscounts(s, old) {
 			if m.kept {
 				r.report(s, at, func() []Line { return r.showAction(r.findWrite(s.id, r.Role, allElements, at)) },
+					"keeps-old-match",
 					"Server %d begins to lead term %d with %s still at %d for server %d, which has confirmed nothing in this term.",
 					"服务器 %d 成为任期 %d 的领导者时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。",
 					s.term, nameOf(r.Match), m.index, m.peer,
@@ -181,7 +182,7 @@ var matchTooHigh = &rule{
 					return m.isHarmless() || r.Version(s.id, r.Match, r.afterPause(at)).Element(m.peer) < m.index
 				}
 			} else if !m.stale {
-				r.report(s, r.Version(s.id, r.Match, at).At, r.blameMatchIndex(s, m.peer, m.reply),
+				r.report(s, r.Version(s.id, r.Match, at).At, r.blameMatchIndex(s, m.peer, m.reply), "overcounts",
 					"Server %d records that server %d has entry %d, but server %[2]d has confirmed %[4]v.",
 					"服务器 %d 记下服务器 %d 已有条目 %d，但服务器 %[2]d %[4]v。", m.peer, m.index, confirmedText(m.confirmed),
 				).marking(r.markChange(s, r.Match, m.peer)).upTo(m.index).isHarmless = m.isHarmless
@@ -190,11 +191,11 @@ var matchTooHigh = &rule{
 	},
 }
 
-func confirmedText(index int64) i18n.Text {
+func confirmedText(index int64) sentence.Sentence {
 	if index == 0 {
-		return i18n.New("nothing in this term", "在本任期还没有确认过任何条目")
+		return sentence.New("nothing-confirmed", "nothing in this term", "在本任期还没有确认过任何条目")
 	}
-	return i18n.Sprintf("only the entries up to %d", "只确认到条目 %d", index)
+	return sentence.New("confirmed-up-to", "only the entries up to %d", "只确认到条目 %d", index)
 }
 
 // oldReply detects a leader that raises matchIndex because of a reply to a request from an earlier term.
@@ -205,7 +206,7 @@ var oldReply = &rule{
 		at := r.Version(s.id, r.Match, s.at).At
 		for _, m := range r.findMiscounts(s, old) {
 			if m.stale && !m.kept {
-				r.report(s, at, func() []Line { return r.showReplyCheck(m.reply, at) },
+				r.report(s, at, func() []Line { return r.showReplyCheck(m.reply, at) }, "counts-old-reply",
 					"Server %d leads term %d. After a reply to a request of term %d, it records that server %d has entry %d.",
 					"服务器 %d 是任期 %d 的领导者。它收到任期 %d 的请求的回复后，就记下服务器 %d 已有条目 %d。",
 					s.term, m.reply.term(), m.peer, m.index,
@@ -244,11 +245,12 @@ var leaderCommit = &rule{
 
 		switch {
 		case r.lacksMajority(s, leader, i):
-			r.report(s, at, wrote, "Server %d commits entry %d, although no majority has it.",
+			r.report(s, at, wrote, "commits-without-majority",
+				"Server %d commits entry %d, although no majority has it.",
 				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i,
 			).marking(commits).upTo(i).isHarmless = r.harmlessIfKept(i, term)
 		case atRisk && !ownConfirmed && !r.unreadable:
-			r.report(s, at, wrote,
+			r.report(s, at, wrote, "commits-old-term",
 				"Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
 				"服务器 %d 提交了任期 %[3]d 的条目 %[2]d，但多数派还没有确认它自己任期 %[4]d 的任何条目。", i, term, s.term,
 			).marking(commits).upTo(i).isHarmless = r.harmlessIfKept(i, term)
@@ -272,10 +274,10 @@ var followerCommit = &rule{
 			return
 		}
 
-		var request i18n.Text
+		var request sentence.Sentence
 		lines := r.blameWrite(s, r.Commit, allElements)
 		if c := s.lastRequest; c != nil && c.request.Commit.Known() && c.namesEntry() {
-			request = i18n.Sprintf(" Its last request has %s %d, and reaches up to entry %d.",
+			request = sentence.New("last-request", " Its last request has %s %d, and reaches up to entry %d.",
 				"它最近收到的请求中 %s 为 %d，只涉及到条目 %d。", c.request.Commit.Name(), c.commit(), c.end())
 			if c.index() < i && i <= committedBy(c) {
 				// The request carried the correct entry for index i. Also show why the follower did not store it.
@@ -286,14 +288,14 @@ var followerCommit = &rule{
 				}
 			}
 		}
-		r.report(s, s.at, lines,
+		r.report(s, s.at, lines, "commits-alone",
 			"Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
 			"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request,
 		).marking(r.markChange(s, r.Commit, allElements)).upTo(i).isHarmless = r.harmlessIfKept(i, term)
 	},
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.commit > max(c.old.commit, c.saved.commit) && r.hasUncommitted(s, s.commit) {
-			r.report(s, s.at, r.blameWrite(s, r.Commit, allElements),
+			r.report(s, s.at, r.blameWrite(s, r.Commit, allElements), "restarts-committed",
 				"Server %d restarts with %s at %d, but no leader has committed that entry.",
 				"服务器 %d 重启后 %s 为 %d，但没有领导者提交过该条目。", nameOf(r.Commit), s.commit,
 			).marking(r.markAssignmentInMake(s, r.Commit))
@@ -333,6 +335,6 @@ var appliedEarly = &rule{
 				lines, marks = r.blameWrite(s, r.Named.Match, peer), r.markChange(s, r.Named.Match, peer)
 			}
 		}
-		r.reportText(s, r.now, r.blameEarlyApply(s, w.index, lines), w.What).marking(marks).upTo(w.index)
+		r.reportSentence(s, r.now, r.blameEarlyApply(s, w.index, lines), w.Sentence).marking(marks).upTo(w.index)
 	},
 }

@@ -33,7 +33,7 @@ var entryDropped = &rule{
 		if term := old.log.Term(i); leader.log[i] == term && reliedOn {
 			lacksEntry := func(l roles.Log) bool { return l.Lacks(i, term) }
 			// The removal is harmless if the server has the entry again at the end of the run.
-			r.report(s, r.firstLogChange(s, old.at, s.at), r.blameLogChange(s, old),
+			r.report(s, r.firstLogChange(s, old.at, s.at), r.blameLogChange(s, old), "removes-entry",
 				"Server %d removes entry %d from its log, although the entry doesn't conflict with the leader's log.",
 				"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i,
 			).marking(r.markLogChange(s, old, lacksEntry)).isHarmless = r.harmlessIfRegained(s, i, term)
@@ -45,10 +45,10 @@ var entryDropped = &rule{
 		switch {
 		case !s.initialized: // Make saves before it has restored the log
 			lines := func() []Line { return r.showAction(r.findCaller(r.findInGoroutine(at, isSave))) }
-			r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+			r.reportSentence(s, at, lines, w.Sentence).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 		case !s.log.Known:
 			lines := func() []Line { return r.showLogWrite(s, at) }
-			f := r.reportText(s, at, lines, w.What).marking(r.markLogWrite(s))
+			f := r.reportSentence(s, at, lines, w.Sentence).marking(r.markLogWrite(s))
 			f.isHarmless = func() bool { return s.applied >= w.index }
 		}
 	},
@@ -60,7 +60,7 @@ var tailKept = &rule{
 	title: titleWrongEntry,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
-		r.reportText(s, at, func() []Line { return r.showLogWrite(s, at) }, w.What).marking(r.markLogWrite(s))
+		r.reportSentence(s, at, func() []Line { return r.showLogWrite(s, at) }, w.Sentence).marking(r.markLogWrite(s))
 	},
 }
 
@@ -81,7 +81,7 @@ var wrongEntry = &rule{
 		conflicts := old.log.Has(base) && want > 0 && old.log.Term(base) != want
 		keptNext := from > base+1
 		if conflicts && keptNext {
-			r.report(s, s.at, r.blameLogChange(s, old),
+			r.report(s, s.at, r.blameLogChange(s, old), "keeps-entries-after-snapshot",
 				"Server %d keeps the entries after index %d, although its entry there conflicts with the snapshot.",
 				"服务器 %d 保留了索引 %d 之后的条目，但它在该处的条目与快照冲突。", base,
 			).marking(r.markLogChange(s, old, func(roles.Log) bool { return true }))
@@ -110,7 +110,7 @@ var wrongEntry = &rule{
 				stores := func() *place.Place {
 					return cmp.Or(r.placeUpdate(r.inHandler(c), r.Named.Log), r.placeAcceptance(c))
 				}
-				r.report(s, r.now, lines,
+				r.report(s, r.now, lines, "confirms-missing-entry",
 					"Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
 					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i,
 				).marking(stores).isHarmless = r.harmlessIfRegained(s, i, e.Term)
@@ -130,14 +130,15 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	var f *finding
 	switch {
 	case keepsLeading && term != s.term:
-		f = r.report(s, s.at, r.blameLogChange(s, old), "Server %d leads term %d, but it gives its new entry %d term %d.",
+		f = r.report(s, s.at, r.blameLogChange(s, old), "gives-wrong-term",
+			"Server %d leads term %d, but it gives its new entry %d term %d.",
 			"服务器 %d 是任期 %d 的领导者，却把新条目 %d 的任期设为 %d。", s.term, i, term)
 	case leader != nil && r.neverHad(leader, i, term):
 		lines := r.blameLogChange(s, old)
 		if r.Version(s.id, r.Named.Log, s.at).At <= old.at { // the entry stayed, and the log's first index moved
 			lines = r.blameWrite(s, r.Named.Base, allElements)
 		}
-		f = r.report(s, s.at, lines,
+		f = r.report(s, s.at, lines, "has-foreign-entry",
 			"Server %d now has an entry of term %d at index %d, where the leader of that term has no such entry.",
 			"服务器 %d 现在在索引 %[3]d 有一个任期 %[2]d 的条目，但该任期的领导者在那里没有这样的条目。", term, i)
 	default:
@@ -206,7 +207,7 @@ var noMatch = &rule{
 
 		q := c.request
 		regains := r.harmlessIfRegained(s, c.index(), c.logTerm())
-		r.report(s, c.Arrived, func() []Line { return r.showConsistencyCheck(c) },
+		r.report(s, c.Arrived, func() []Line { return r.showConsistencyCheck(c) }, "accepts-without-previous",
 			"Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
 			"服务器 %d 接受了服务器 %d 的 %s，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
 		).marking(r.markAcceptance(c)).isHarmless = func() bool {
@@ -220,6 +221,7 @@ var noMatch = &rule{
 		}
 		if c := r.findUnansweredCommit(s, m.index, mismatches); c != nil {
 			r.report(s, c.Arrived, func() []Line { return append(r.showConsistencyCheck(c), r.showMissedCommit(c)...) },
+				"commits-without-previous",
 				"Server %d commits while it handles server %d's %s, although it lacks the previous entry, number %d of term %d.",
 				"服务器 %d 在处理服务器 %d 的 %s 时提交了条目，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
 			).marking(r.markEarlyApply(s, m.index))
@@ -290,7 +292,8 @@ var leaderRefused = &rule{
 				return append(r.showSnapshotTerm(s.id, c.Arrived, term), r.showAction(r.findAnswer(c))...)
 			}
 			return r.showAction(r.findAnswer(c))
-		}, "Server %d refuses the %s of its leader, server %d, although their logs agree up to index %d, where the request begins.",
+		}, "refuses-matching-request",
+			"Server %d refuses the %s of its leader, server %d, although their logs agree up to index %d, where the request begins.",
 			"服务器 %d 拒绝了领导者（服务器 %[3]d）的 %[2]s，但直到请求开始处的索引 %[4]d，两者的日志都一致。", c.Method, c.From, index)
 		f.withLink(s.id, c.From).delaying(s).marking(func() *place.Place {
 			if v, _ := r.findWrongSnapshotTerm(s.id, c.Arrived, term); atSnapshot && v != "" {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/explain/internal/place"
 	"github.com/raftlab/raftlab/internal/exectrace"
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
 
@@ -38,7 +38,7 @@ var notSent = &rule{
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		// Report this only once, when the number of useless heartbeats reaches manyHeartbeats.
 		if s.links[c.To].isNthSetback(sentNothing, manyHeartbeats) {
-			f := r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") },
+			f := r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") }, "sends-no-entries",
 				"Server %d keeps sending %s without entries to server %d, which lacks entry %d.",
 				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last())
 			f.marking(r.markRequestField(c, "Entries")).withLink(s.id, c.To).delaying(r.servers[c.To])
@@ -53,7 +53,7 @@ var slowBackUp = &rule{
 	title: title{en: "nextIndex goes back by only one entry at a time", zh: "nextIndex 每次只回退一个条目"},
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		if s.links[c.To].isNthSetback(wentBackOne, manyStepsBack) {
-			r.report(s, r.now, r.blameNextIndex(c),
+			r.report(s, r.now, r.blameNextIndex(c), "backs-up-slowly",
 				"Server %d has gone back by a single entry after each of %d refusals from server %d.",
 				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", manyStepsBack, c.To,
 			).marking(r.markNextIndex(c)).withLink(s.id, c.To).delaying(r.servers[c.To]).isHarmless = never
@@ -72,7 +72,7 @@ var sameRequest = &rule{
 
 		follower := r.servers[c.To]
 		if c.Accepted() {
-			f := r.report(s, r.now, r.blameNextIndex(c),
+			f := r.report(s, r.now, r.blameNextIndex(c), "repeats-snapshot",
 				"Server %d sends its snapshot up to index %d again and again, although server %d has answered it.",
 				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", c.index(), c.To)
 			f.marking(r.markSameNextIndex(c)).withLink(s.id, c.To).delaying(follower)
@@ -84,7 +84,7 @@ var sameRequest = &rule{
 		// Going further back can't help if the follower has compacted the previous entry.
 		if base := r.stateAt(c.To, c.Arrived).log.Base; c.isAppend() && c.namesEntry() && 0 < base && c.index() < base {
 			lines := func() []Line { return append(r.showAction(r.findAnswer(c)), r.blameNextIndex(c)()...) }
-			f := r.report(follower, c.Answered, lines,
+			f := r.report(follower, c.Answered, lines, "refuses-inside-snapshot",
 				"Server %d keeps refusing server %d's %s with %s %d, an index that its own snapshot already covers.",
 				"服务器 %d 一再拒绝服务器 %d 发来的 %[4]s 为 %[5]d 的 %[3]s，而它自己的快照已经包含了该索引。",
 				s.id, c.Method, c.request.Index.Name(), c.index())
@@ -94,7 +94,7 @@ var sameRequest = &rule{
 			return
 		}
 
-		f := r.report(s, r.now, r.blameNextIndex(c),
+		f := r.report(s, r.now, r.blameNextIndex(c), "repeats-refused-request",
 			"Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
 			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。",
 			c.Method, c.request.Index.Name(), c.index(), c.To)
@@ -108,7 +108,8 @@ var sameRequest = &rule{
 			f.hint = hintMatch
 		} else if earlier := r.leadershipOf(s, c.term()).confirmedBy[c.To]; earlier != nil && earlier.end() >= c.index() {
 			// The follower contradicts its own answer, which the exchange that repeats doesn't include.
-			f.message = f.message.Add(i18n.Sprintf(" That follower has already acknowledged %s up to index %d.",
+			f.message = f.message.Add(sentence.New("already-acknowledged",
+				" That follower has already acknowledged %s up to index %d.",
 				"该跟随者此前已确认过截至索引 %[2]d 的 %[1]s。", earlier.Method, earlier.end()))
 			f.lines = func() []Line { return r.showAction(r.findAnswer(earlier), r.findAnswer(c)) }
 			f.hint = hintMatch
@@ -135,7 +136,8 @@ var sentAgain = &rule{
 		if c.index() < leader.confirmed[c.To] && r.age(leader.confirmedAt[c.To]) > longestPause {
 			r.report(s, r.now, func() []Line {
 				return append(r.showRequestField(c, q.Index.Name()), r.showWrite(r.findWrite(s.id, r.Named.Next, c.To, c.Sent))...)
-			}, "Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
+			}, "resends-confirmed",
+				"Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
 				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, leader.confirmed[c.To],
 			).marking(r.markRequestField(c, q.Index.Name()))
 		}
@@ -186,11 +188,11 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 
 		var f *finding
 		if advance < 0 {
-			f = r.report(s, at, lines,
+			f = r.report(s, at, lines, "never-commits",
 				"Server %d leads term %d, and a majority has acknowledged its entry %d, but %s stays at %d.",
 				"服务器 %d 是任期 %d 的领导者，多数派也已确认它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(commitVariable), commit)
 		} else {
-			f = r.report(s, at, lines,
+			f = r.report(s, at, lines, "commits-late",
 				"Server %d leads term %d, and a majority has acknowledged its entry %d, but %s stays at %d until %.3f s.",
 				"服务器 %d 是任期 %d 的领导者，多数派也已确认它的条目 %d，%s 却停在 %d，直到 %.3f s。",
 				s.term, i, nameOf(commitVariable), commit, r.seconds(later[advance].At))

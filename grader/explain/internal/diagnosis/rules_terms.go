@@ -17,7 +17,7 @@ var termFalls = &rule{
 	title: title{en: "A server lowers its term", zh: "服务器降低了自己的任期"},
 	onChange: func(r ruleContext, s *server, old state) {
 		if s.term < old.term {
-			r.report(s, r.Version(s.id, r.Term, s.at).At, r.blameWrite(s, r.Term, allElements),
+			r.report(s, r.Version(s.id, r.Term, s.at).At, r.blameWrite(s, r.Term, allElements), "lowers-term",
 				"Server %d lowers its term from %d to %d.", "服务器 %d 把任期从 %d 降到了 %d。", old.term, s.term,
 			).marking(r.markChange(s, r.Term, allElements)).inTerm(s.term).lostTerm = old.term
 		}
@@ -37,7 +37,7 @@ var stepsDown = &rule{
 		term := s.term
 		c := s.lastRequest
 		if c != nil && c.From == s.id && r.age(c.Arrived) == 0 {
-			r.report(s, at, func() []Line { return r.showAction(r.findRequest(c)) },
+			r.report(s, at, func() []Line { return r.showAction(r.findRequest(c)) }, "deposes-itself",
 				"Server %d leads term %d, sends %s to itself, and steps down.",
 				"服务器 %d 是任期 %d 的领导者，它向自己发送 %s，随后退位。", term, c.Method,
 			).marking(func() *place.Place { return place.SendsRPC(r.Trace, c.Sent) })
@@ -46,7 +46,7 @@ var stepsDown = &rule{
 
 		// The finding is dropped if the server changes its term right afterwards, or if it stepped down too long ago
 		// to explain the failure.
-		r.report(s, at, r.blameWrite(s, r.Role, allElements),
+		r.report(s, at, r.blameWrite(s, r.Role, allElements), "steps-down-in-term",
 			"Server %d stops leading term %d, but stays in that term.", "服务器 %d 不再是任期 %d 的领导者，却仍处于该任期。", term,
 		).marking(r.markChange(s, r.Role, allElements)).isHarmless = func() bool {
 			return r.Number(s.id, r.Term, r.afterPause(at)) != term || r.isLongAgo(at)
@@ -60,7 +60,7 @@ var oldRequest = &rule{
 	title: title{en: "A request from an earlier term is accepted", zh: "接受了旧任期的请求"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if r.acceptsOldTerm(c) {
-			r.report(s, r.now, r.blameTermComparison(c),
+			r.report(s, r.now, r.blameTermComparison(c), "accepts-old-term",
 				"Server %d is in term %d, but it accepts server %d's %s of term %d.",
 				"服务器 %d 处于任期 %d，却接受了服务器 %d 在任期 %[5]d 发出的 %[4]s。",
 				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term()).marking(r.markAcceptance(c))
@@ -68,7 +68,7 @@ var oldRequest = &rule{
 	},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		if c := r.findUnansweredCommit(s, m.index, r.hasOldTerm); c != nil {
-			r.report(s, c.Arrived, r.blameTermComparison(c),
+			r.report(s, c.Arrived, r.blameTermComparison(c), "commits-for-old-term",
 				"Server %d is in term %d, but it commits while it handles server %d's %s of term %d.",
 				"服务器 %d 处于任期 %d，却在处理服务器 %d 在任期 %[5]d 发出的 %[4]s 时提交了条目。",
 				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term()).marking(r.markEarlyApply(s, m.index))
@@ -97,12 +97,13 @@ var termIgnored = &rule{
 
 		hidesTerm := c.Reply().Term.Below(c.term() + 1)
 		if after := r.Number(s.id, r.Term, c.Answered); c.term() > after {
-			r.report(s, r.now, r.blameTermComparison(c),
+			r.report(s, r.now, r.blameTermComparison(c), "ignores-request-term",
 				"Server %d handles server %d's %s of term %d, but it stays in term %d.",
 				"服务器 %d 处理了服务器 %d 在任期 %[4]d 发出的 %[3]s，却仍停留在任期 %[5]d。", c.From, c.Method, c.term(), after,
 			).marking(r.markIgnoredTerm(c, false))
 		} else if r.hasOldTerm(c) && hidesTerm {
-			r.report(s, r.now, r.blameTermComparison(c), "Server %d is in term %d, but its reply to %s says term %d.",
+			r.report(s, r.now, r.blameTermComparison(c), "replies-with-old-term",
+				"Server %d is in term %d, but its reply to %s says term %d.",
 				"服务器 %d 处于任期 %d，它对 %s 的回复里却写着任期 %d。", r.Number(s.id, r.Term, c.Arrived), c.Method, c.Reply().Term.Or(0),
 			).marking(r.markHiddenTerm(c))
 		}
@@ -115,6 +116,7 @@ var termIgnored = &rule{
 		}
 		if c.term() == s.term && c.Reply().Term.Above(s.term) {
 			r.report(s, c.Returned, func() []Line { return r.showReplyCheck(c, r.replyHandlingEnd(c)) },
+				"ignores-reply-term",
 				"Server %d gets a reply to %s with term %d, but it stays in term %d.",
 				"服务器 %d 收到的 %s 回复带有任期 %d，它却仍停留在任期 %d。", c.Method, c.Reply().Term.Or(0), s.term,
 			).marking(r.markIgnoredTerm(c, true))
@@ -160,16 +162,16 @@ var notElected = &rule{
 		vote := s.lastVote
 		switch r.classifyClaim(s, c) {
 		case byRestart:
-			r.report(s, at, r.blameWrite(s, r.Named.Role, allElements),
+			r.report(s, at, r.blameWrite(s, r.Named.Role, allElements), "leads-after-restart",
 				"Server %d restarts, and at once calls itself leader of term %d.",
 				"服务器 %d 重启后，立即自称任期 %d 的领导者。", c.term)
 		case byKeptRole:
-			r.report(s, at, r.blameWrite(s, r.Named.Term, allElements),
+			r.report(s, at, r.blameWrite(s, r.Named.Term, allElements), "leads-next-term",
 				"Server %d goes from term %d to term %d, and still calls itself leader.",
 				"服务器 %d 从任期 %d 进入任期 %d，却仍自称领导者。", c.previousTerm, c.term,
 			).marking(r.markChange(s, r.Term, allElements))
 		case byMinority:
-			r.report(s, at, func() []Line { return r.showPromotion(s, vote, at) },
+			r.report(s, at, func() []Line { return r.showPromotion(s, vote, at) }, "leads-with-few-votes",
 				"Server %d calls itself leader of term %d with the votes of at most %d of %d servers.",
 				"服务器 %d 自称任期 %d 的领导者，但 %[4]d 台服务器中最多只有 %[3]d 台投票给它。",
 				c.term, countVoters(s.possibleVoters[c.term], s), r.Servers).marking(r.markPromotion(s, c.term))
@@ -190,7 +192,7 @@ var oldVote = &rule{
 		promoted := r.Version(s.id, r.Role, r.now).At
 		r.report(s, old.Returned, func() []Line {
 			return r.showReplyCheck(old, min(r.replyHandlingEnd(old), max(promoted, old.Returned)))
-		},
+		}, "counts-old-vote",
 			"Server %d gets server %d's vote for term %d in term %d. It then leads that term without a majority.",
 			"服务器 %d 在任期 %[4]d 收到服务器 %[2]d 在任期 %[3]d 的投票，随后没有多数票就成了领导者。", old.To, old.term(), c.term,
 		).marking(r.markPromotion(s, c.term))
@@ -205,7 +207,7 @@ var notLeader = &rule{
 		if r.isUnelected(s, c.term()) {
 			// If GetState also reports the server as leader, this finding is dropped, because the rule notElected
 			// explains the mistake better.
-			r.report(s, r.now, r.blameRequestTerm(c),
+			r.report(s, r.now, r.blameRequestTerm(c), "sends-unelected",
 				"Server %d sends %s with term %d, although it has not won the election of that term.",
 				"服务器 %d 发出了任期为 %[3]d 的 %[2]s，但它并没有赢得该任期的选举。", c.Method, c.term(),
 			).marking(r.markRequestField(c, c.request.Term.Name())).inTerm(c.term()).isHarmless = func() bool {
@@ -234,14 +236,15 @@ var notLeader = &rule{
 			}))
 		}
 		if located {
-			r.report(s, c.Called, lines, "Server %d accepts a command in term %d, although it has not won that election.",
+			r.report(s, c.Called, lines, "accepts-command-unelected",
+				"Server %d accepts a command in term %d, although it has not won that election.",
 				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term,
 			).marking(r.markStartResult(c))
 			return
 		}
 		// Without the entry, only Start's result is known. The server may have accepted the command as the leader of an
 		// earlier term, and learned of the new term before Start returned.
-		r.report(s, c.Called, lines,
+		r.report(s, c.Called, lines, "start-succeeds-unelected",
 			"On server %d, Start returns true and term %d, although the server has not won the election of that term.",
 			"在服务器 %d 上，Start 返回了 true 和任期 %d，但该服务器并没有赢得这个任期的选举。", term,
 		).marking(r.markStartResult(c))

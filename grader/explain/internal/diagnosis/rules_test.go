@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/exectrace"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/roles"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -418,15 +419,32 @@ func afterElection(play func(*script)) *script {
 	return s
 }
 
-// reportedMessages applies the diagnosis rules to a run, and returns their messages, except for mistakes that did no
+// reportedSentences applies the diagnosis rules to a run, and returns their messages, except for mistakes that did no
 // damage. If `only` is not nil, it returns only the messages of that rule.
-func reportedMessages(r *replay, only *rule) (said []string) {
+func reportedSentences(r *replay, only *rule) (said []sentence.Sentence) {
 	r.play()
 	for _, f := range r.findings {
 		if (only == nil || f.rule == only) && !r.isHarmless(f) {
 			f.lines() // must not panic on a trace without executed statements
-			said = append(said, f.message.En)
+			said = append(said, f.message)
 		}
+	}
+	return said
+}
+
+// reportedText returns the English text of reportedSentences, one on each line.
+func reportedText(r *replay, only *rule) string {
+	var said []string
+	for _, s := range reportedSentences(r, only) {
+		said = append(said, s.Text.En)
+	}
+	return strings.Join(said, "\n")
+}
+
+// reportedMessages is like reportedSentences, but returns the data of each message, such as "lowers-term(1, 3, 2)".
+func reportedMessages(r *replay, only *rule) (said []string) {
+	for _, s := range reportedSentences(r, only) {
+		said = append(said, s.Data())
 	}
 	return said
 }
@@ -451,15 +469,14 @@ func TestRules(t *testing.T) {
 
 // A server may save new values before it assigns them to its variables. If it loses them, it has restored them wrongly.
 func TestRulesAboutSavingBelieveTheDisk(t *testing.T) {
-	const wasSaved = ", which it had when it last saved its state."
 	for _, c := range []struct {
 		rule *rule
 		lose func(*variables)
 		want []string
 	}{
 		{termUnsaved, nil, nil},
-		{termLost, votesFor(-1, 0), []string{"Server 2 restarts without term 5" + wasSaved}},
-		{voteLost, votesFor(-1, 5), []string{"Server 2 restarts without its vote for server 0 in term 5" + wasSaved}},
+		{termLost, votesFor(-1, 0), []string{"restarts-without-saved(2, term(5))"}},
+		{voteLost, votesFor(-1, 5), []string{"restarts-without-saved(2, vote(0, 5))"}},
 	} {
 		s := afterElection(func(s *script) {
 			q := s.send(0, 2, s.becomeCandidate(0, 5))
@@ -483,7 +500,7 @@ func TestRulesAboutSavingBelieveTheDisk(t *testing.T) {
 		s.restart(2, func(v *variables) { v.log = nil })
 	})
 	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), entryLost)
-	if want := "Server 2 restarts without entry 1" + wasSaved; !slices.Contains(said, want) {
+	if want := "restarts-without-saved(2, entry(1))"; !slices.Contains(said, want) {
 		t.Errorf("got %q, want %q", said, want)
 	}
 }
@@ -559,7 +576,7 @@ func TestSentencesOfRules(t *testing.T) {
 	g, known := golden.NewTranscript(t), scriptRoles()
 	for _, c := range ruleCases {
 		trace := afterElection(func(s *script) { c.play(s, true) }).Trace()
-		g.Add(c.rule.name, strings.Join(reportedMessages(newReplay(trace, known, nil, replayRules), c.rule), "\n"))
+		g.Add(c.rule.name, reportedText(newReplay(trace, known, nil, replayRules), c.rule))
 	}
 }
 

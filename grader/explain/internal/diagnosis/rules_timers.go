@@ -33,7 +33,7 @@ var timerRestarted = &rule{
 
 		// Don't report a leader that steps down, because it has to start its election timer.
 		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !comparison.before.leads {
-			r.report(s, r.now, func() []Line { return r.showAction(reset) },
+			r.report(s, r.now, func() []Line { return r.showAction(reset) }, "refusal-resets-timer",
 				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
 				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的计时器。", c.From,
 			).marking(r.markTimerReset(c)).isHarmless = never
@@ -54,7 +54,7 @@ var earlyElection = &rule{
 		// An election in the same millisecond as the heartbeat proves nothing: the timer may have fired just before
 		// the heartbeat arrived.
 		if age := r.age(h.Answered); 0 < age && age < shortestTimeout {
-			r.report(s, r.now, r.blameEarlyTimeout(h, c),
+			r.report(s, r.now, r.blameEarlyTimeout(h, c), "campaigns-early",
 				"Server %d starts an election %d ms after it has answered its leader's %s.",
 				"服务器 %d 回复领导者的 %[3]s 之后仅 %[2]d ms 就发起了选举。", age, h.Method,
 			).marking(func() *place.Place { return r.placeChange(s.id, r.Term, allElements, c.Sent) })
@@ -71,7 +71,7 @@ var leaderStands = &rule{
 		// A leader that lost contact with its majority may legitimately start an election.
 		if old.leads && !s.leads && isCandidate && r.hasRecentQuorum(s, old.term) {
 			at := s.at
-			r.report(s, at, r.blameWrite(s, r.Term, allElements),
+			r.report(s, at, r.blameWrite(s, r.Term, allElements), "leader-campaigns",
 				"Server %d leads term %d, and a majority answers it. But it starts an election.",
 				"服务器 %d 是任期 %d 的领导者，多数派也在回复它，它却发起了选举。", old.term,
 			).marking(r.markChange(s, r.Term, allElements)).isHarmless = func() bool {
@@ -125,7 +125,7 @@ var notAsked = &rule{
 			return
 		}
 		if peer := r.findUnaskedPeer(s, own); peer >= 0 {
-			r.report(s, own.Sent, func() []Line { return r.showBlockingCall(own) },
+			r.report(s, own.Sent, func() []Line { return r.showBlockingCall(own) }, "skips-voter",
 				"Server %d asks server %d for its vote in term %d, but it doesn't ask server %d before the term ends.",
 				"服务器 %d 在任期 %[3]d 向服务器 %[2]d 请求了投票，但直到任期结束都没有向服务器 %[4]d 请求。", own.To, own.term(), peer,
 			).marking(func() *place.Place { return place.SendsRPC(r.Trace, own.Sent) })
@@ -175,7 +175,7 @@ var splitVotes = &rule{
 				seeds := r.Last(s.id, 0, c.Sent, calling("Seed", "NewSource"))
 				return r.withConstant(r.showAction(r.findTimeout(s.id, c.Sent), seeds))
 			}
-			r.report(s, r.now, lines,
+			r.report(s, r.now, lines, "campaign-together",
 				"Servers %d and %d have both been candidates in term %d. They start the next election %d ms apart.",
 				"服务器 %d 和 %d 在任期 %d 都是候选人，它们发起下一次选举的时间只差 %d ms。",
 				i, own.term(), r.age(r.servers[i].firstVoteRequest(c.term()).Sent))
@@ -214,7 +214,7 @@ func (r ruleContext) reportSilence(s *server, peer, limit int) {
 		since = max(since, c.Sent)
 	}
 	if r.age(since) >= limit {
-		r.report(s, r.now, r.blameSilence(s, c, since),
+		r.report(s, r.now, r.blameSilence(s, c, since), "sends-nothing",
 			"Server %d leads term %d, but it has sent nothing to server %d for %d ms.",
 			"服务器 %d 是任期 %d 的领导者，却已有 %[4]d ms 没有向服务器 %[3]d 发送任何消息。", s.term, peer, r.age(since),
 		).marking(r.markSilence(s, c, since))
@@ -233,7 +233,7 @@ var noElection = &rule{
 
 		if c := s.lastRefused; c != nil && c.Arrived > s.timeoutStart {
 			if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 {
-				r.report(s, c.Answered, func() []Line { return r.showAction(reset) },
+				r.report(s, c.Answered, func() []Line { return r.showAction(reset) }, "resets-timer-and-waits",
 					"Server %d refuses server %d's %s, but it restarts its timer. It starts no election for %d ms.",
 					"服务器 %d 拒绝了服务器 %d 的 %s，却重置了计时器。它在 %d ms 内没有发起选举。", c.From, c.Method, r.age(s.timeoutStart),
 				).marking(r.markTimerReset(c))
@@ -241,7 +241,7 @@ var noElection = &rule{
 			}
 		}
 
-		r.report(s, r.now, func() []Line { return r.showMissedElection(s) },
+		r.report(s, r.now, func() []Line { return r.showMissedElection(s) }, "never-campaigns",
 			"Server %d has not heard from a current leader for %d ms, but it asks for no votes in a new term.",
 			"服务器 %d 已有 %d ms 没有收到现任领导者的消息，却没有在新任期请求投票。", r.age(s.timeoutStart),
 		).marking(func() *place.Place { return r.placeMissedElection(s) })

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/explain/internal/place"
-	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -24,7 +24,7 @@ var votesIgnored = &rule{
 		if s.winningVote != c || c.term() != s.term {
 			return
 		}
-		r.report(s, r.now, r.blameVoteCount(c),
+		r.report(s, r.now, r.blameVoteCount(c), "ignores-majority",
 			"Server %d has the votes of %d of %d servers in term %d, but it doesn't become leader.",
 			"服务器 %d 在任期 %[4]d 得到了 %[3]d 台服务器中 %[2]d 台的选票，却没有成为领导者。",
 			countVoters(s.certainVoters[c.term()], s), r.Servers, c.term(),
@@ -41,10 +41,10 @@ var votesIgnored = &rule{
 
 // A logComparison compares the log of a candidate with the log of a server that answered its vote request.
 type logComparison struct {
-	before, after state     // the voter's state when the request arrived, and when it replied
-	understated   bool      // whether the request's lastLogTerm is lower than the true value
-	older         bool      // whether the candidate's log is certainly less up-to-date
-	description   i18n.Text // a sentence about the last entries of both logs; empty if both logs are empty or unknown
+	before, after state             // the voter's state when the request arrived, and when it replied
+	understated   bool              // whether the request's lastLogTerm is lower than the true value
+	older         bool              // whether the candidate's log is certainly less up-to-date
+	description   sentence.Sentence // about the last entries of both logs; empty if both are empty or unknown
 }
 
 // compareLogs compares the logs of the sender and the receiver of vote request c. It returns nil if the election is
@@ -76,7 +76,8 @@ func (r *replay) compareLogs(c *call) *logComparison {
 	comparison.older = term < ownTerm || (term == ownTerm && index < ownIndex)
 	comparison.understated = c.request.LogTerm.Below(term)
 	if term != 0 || ownTerm != 0 {
-		comparison.description = i18n.Sprintf(" The candidate's log ends with entry %d of term %d, and its own with entry %d of term %d.",
+		comparison.description = sentence.New("last-entries",
+			" The candidate's log ends with entry %d of term %d, and its own with entry %d of term %d.",
 			"候选人的日志止于任期 %[2]d 的条目 %[1]d，它自己的止于任期 %[4]d 的条目 %[3]d。", index, term, ownIndex, ownTerm)
 	}
 	return comparison
@@ -100,13 +101,15 @@ var voteForOldLog = &rule{
 	title: title{en: "A candidate with an outdated log gets a vote", zh: "日志落后的候选人得到了选票"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if b := r.compareLogs(c); b != nil && b.older && c.Accepted() {
-			f := r.report(s, r.now, r.blameLogComparison(c), "Server %d votes for server %d, whose log is older.%v",
+			f := r.report(s, r.now, r.blameLogComparison(c), "votes-for-older-log",
+				"Server %d votes for server %d, whose log is older.%v",
 				"服务器 %d 投票给了日志更旧的服务器 %d。%v", c.From, b.description)
 			r.explainVoteForOldLog(f, c)
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
-		r.explainVoteForOldLog(r.reportText(s, r.now, r.blameLogComparison(w.call), w.What).inTerm(w.call.term()), w.call)
+		f := r.reportSentence(s, r.now, r.blameLogComparison(w.call), w.Sentence)
+		r.explainVoteForOldLog(f.inTerm(w.call.term()), w.call)
 	},
 }
 
@@ -127,7 +130,8 @@ func (r *replay) explainVoteForOldLog(f *finding, c *call) {
 		f.lines = func() []Line { return append(r.showSnapshotTerm(c.To, c.Arrived, term), compares()...) }
 		f.marking(func() *place.Place { return r.placeSnapshotTerm(c.To, v, c.Arrived) })
 		f.hint = hintSnapshotTerm
-		f.message = f.message.Add(i18n.Sprintf(" It has stored term %d for the last entry of its snapshot.",
+		f.message = f.message.Add(sentence.New("stored-snapshot-term",
+			" It has stored term %d for the last entry of its snapshot.",
 			"它为快照的最后一个条目记下的任期却是 %d。", stored))
 	case theirs.Known && c.namesEntry() && c.index() > theirs.Last():
 		f.marking(r.markOverstatedLog(c, theirs.Last()))
@@ -148,7 +152,7 @@ var voteRefused = &rule{
 
 		canVote := b.before.term < c.term() && len(s.votes[c.term()]) == 0
 		if canVote && !b.understated {
-			r.report(s, r.now, func() []Line { return r.showVoteRefusal(c) },
+			r.report(s, r.now, func() []Line { return r.showVoteRefusal(c) }, "refuses-without-vote",
 				"Server %d refuses server %d its vote in term %d, although it had not voted in that term when it was asked.%v",
 				"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管收到请求时它在该任期还没有投过票。%[4]v", c.From, c.term(), b.description,
 			).marking(r.markRefusal(c)).withLink(s.id, c.From).isHarmless = func() bool {
@@ -171,7 +175,7 @@ var voteUnsaved = &rule{
 		unsaved := func() *place.Place {
 			return cmp.Or(r.placeRecentChange(s.id, r.Named.Vote, at), r.placeVote(s, w.call))
 		}
-		r.reportText(s, at, lines, w.What).marking(unsaved).inTerm(w.call.term()).isHarmless = func() bool {
+		r.reportSentence(s, at, lines, w.Sentence).marking(unsaved).inTerm(w.call.term()).isHarmless = func() bool {
 			return !s.crashesBeforeSave(at) || !s.votedTwice(w.call.term())
 		}
 	},
@@ -186,7 +190,7 @@ var voteForgotten = &rule{
 		term := s.term
 		lines := func() []Line { return r.showChange(s.id, r.Named.Vote, at) }
 		clears := func() *place.Place { return r.placeRecentChange(s.id, r.Named.Vote, at) }
-		r.reportText(s, at, lines, w.What).marking(clears).isHarmless = func() bool { return !s.votedTwice(term) }
+		r.reportSentence(s, at, lines, w.Sentence).marking(clears).isHarmless = func() bool { return !s.votedTwice(term) }
 	},
 }
 
@@ -204,7 +208,7 @@ var secondVote = &rule{
 			term = w.call.term()
 		}
 
-		f := r.reportText(s, r.now, r.blameWrite(s, v, allElements), w.What).inTerm(term)
+		f := r.reportSentence(s, r.now, r.blameWrite(s, v, allElements), w.Sentence).inTerm(term)
 		if !s.votedTwice(term) {
 			return
 		}
@@ -230,10 +234,12 @@ var secondVote = &rule{
 			f.at = cleared
 			f.lines = func() []Line { return r.showChange(s.id, v, cleared) }
 			f.marking(func() *place.Place { return r.placeChange(s.id, v, allElements, cleared) })
-			f.message = i18n.Sprintf("Server %d forgets its vote for server %d in term %d. It then votes for server %d in the same term.",
+			f.message = sentence.New("forgets-vote",
+				"Server %d forgets its vote for server %d in term %d. It then votes for server %d in the same term.",
 				"服务器 %d 忘记了自己在任期 %[3]d 投给服务器 %[2]d 的一票，随后在同一任期又投给了服务器 %[4]d。", s.id, first.From, term, second.From)
 		case r.bootOf(to) > from:
-			f.message = f.message.Add(i18n.New(" It restarted in between.", "两次投票之间它重启过。"))
+			f.message = f.message.Add(sentence.New("restarted-between",
+				" It restarted in between.", "两次投票之间它重启过。"))
 			f.lines = func() []Line { return r.showUnsaved(s, v, from) }
 		case !recorded && first.From == s.id:
 			f.lines = func() []Line { return r.showChange(s.id, r.Named.Term, from) }

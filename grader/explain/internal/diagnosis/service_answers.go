@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/internal/place"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -49,12 +50,12 @@ var foreignResult = &rule{
 		deliversOthers := last != nil && last.At > a.start
 		switch {
 		case a.early && deposed && deliversOthers:
-			return r.newFinding(a.answered, i18n.Sprintf(
+			return r.newFinding(a.answered, sentence.New("returns-while-deposed",
 				"Server %d stops being the leader while %s waits, and then %[2]s still returns a result. Raft has delivered other entries, but not its command.",
 				"%[2]s 等待期间，服务器 %[1]d 不再是领导者，之后 %[2]s 却仍然返回了结果。Raft 交付了其他条目，但没有交付它的命令。",
 				a.server, name), r.showHandover(a)).marking(returns)
 		case a.foreign != nil:
-			return r.newFinding(a.answered, i18n.Sprintf(
+			return r.newFinding(a.answered, sentence.New("woken-by-other-entry",
 				"On server %d, %s is woken by the entry of another request, so it returns another result than its own.",
 				"在服务器 %d 上，%s 被另一个请求的条目唤醒，所以返回的不是它自己的结果。",
 				a.server, name), r.showHandover(a)).marking(wakes)
@@ -81,7 +82,7 @@ var notAwaited = &rule{
 		if c := r.answers[a.answered]; c != nil && r.ignoresRefusal(a) {
 			lines = r.showReplySource(c)
 		}
-		return r.newFinding(a.answered, i18n.Sprintf(
+		return r.newFinding(a.answered, sentence.New("succeeds-before-delivery",
 			"Server %d calls Start for a request, and %s reports success although Raft has not delivered that command.",
 			"服务器 %d 为一个请求调用了 Start。Raft 还没有交付这条命令，%s 就报告了成功。",
 			a.server, r.Statement(r.findInGoroutine(a.answered, anything)).Function.Name.Name),

@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -55,7 +56,7 @@ var commandsDiffer = &rule{
 				return !slices.ContainsFunc(x.Path, exectrace.Step.IsEntry)
 			})
 			if r.isOtherProposal(d) && inOwnField && !r.symptom.OnReference {
-				return r.newFinding(d.At, i18n.Sprintf(
+				return r.newFinding(d.At, sentence.New("delivers-other-command",
 					"On server %d, Raft delivers another command at an index than it did before on server %d.",
 					"在服务器 %d 上，Raft 在某个索引交付的命令，与此前在服务器 %d 上交付的不同。",
 					d.Server, d.entry.deliveries[0].Server))
@@ -82,7 +83,7 @@ var entryShared = &rule{
 			path := r.findHarmfulChange(d)
 			if at, kept := r.findSharing(states, d, path); at >= 0 {
 				stores := func() *place.Place { return place.Changes(r.Trace, at, kept.LastField()) }
-				return r.newFinding(at, i18n.Sprintf(
+				return r.newFinding(at, sentence.New("shares-entry-map",
 					"Server %d stores a map of a log entry without copying it, so later writes change the entry in Raft's log. Afterwards, Raft delivers the changed entry on server %d.",
 					"服务器 %d 没有复制就存入了日志条目中的一个 map，于是之后的写入改变了 Raft 日志里的这个条目。后来 Raft 在服务器 %d 上交付了被改过的条目。",
 					r.Marks[at].Server, d.Server),
@@ -186,14 +187,14 @@ var applierStops = &rule{
 
 			if r.Exited[d.Goroutine] {
 				returns := func() *place.Place { return place.Returns(r.Trace, last) }
-				return r.newFinding(last, i18n.Sprintf(
+				return r.newFinding(last, sentence.New("applier-ends",
 					"On server %d, the goroutine that reads applyCh ends, so the server applies nothing more.",
 					"在服务器 %d 上，读取 applyCh 的 goroutine 结束了，所以这台服务器不再应用任何条目。", server),
 					r.showExit(d, last)).marking(returns)
 			}
 			if blocks := r.FindInBlock(last, r.blocksApplier); blocks >= 0 {
 				sends := func() *place.Place { return place.SendsOnChannel(r.Trace, blocks) }
-				return r.newFinding(last, i18n.Sprintf(
+				return r.newFinding(last, sentence.New("applier-blocks",
 					"On server %d, the goroutine that reads applyCh blocks for good, so the server applies nothing more.",
 					"在服务器 %d 上，读取 applyCh 的 goroutine 一直阻塞，所以这台服务器不再应用任何条目。", server),
 					r.show(r.describeWait(blocks, roleStillWaits), blocks), r.showChannelOrigin(blocks)).marking(sends)

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/source/callgraph"
 )
 
@@ -39,10 +40,11 @@ var courseErrors = []string{"OK", "ErrNoKey", "ErrVersion", "ErrWrongLeader", "E
 
 // A mismatch is a result of an operation that its replies don't support.
 type mismatch struct {
-	rule       *rule           // nil stands for clerkResult
-	what, hint i18n.Text       // an empty hint stands for the rule's hint
-	tries      []*timeline.Try // the RPCs that prove it, in order
-	invented   bool            // no reply contains the returned error
+	rule     *rule // nil stands for clerkResult
+	what     sentence.Sentence
+	hint     i18n.Text       // an empty hint stands for the rule's hint
+	tries    []*timeline.Try // the RPCs that prove it, in order
+	invented bool            // no reply contains the returned error
 }
 
 // findClerkResult looks for the last operation on the failed key whose result doesn't follow from its replies.
@@ -100,7 +102,8 @@ func (r *FailedRun) compareWithReplies(o *operation, tookEffect bool) *mismatch 
 
 	switch {
 	case o.Err == "ErrMaybe" && len(heard) == 0:
-		return &mismatch{hint: hintWhenMaybe, tries: tries[len(tries)-1:], invented: true, what: i18n.Sprintf(
+		return &mismatch{hint: hintWhenMaybe, tries: tries[len(tries)-1:], invented: true, what: sentence.New(
+			"gives-up-without-reply",
 			"Client %d gives up and returns ErrMaybe from Put, without any reply. Requests sent: %d.",
 			"客户端 %d 没有收到任何回复就放弃了，从 Put 返回 ErrMaybe。已发送的请求数：%d。", client, len(tries))}
 	case len(heard) == 0 || !r.hasWrongAnswer():
@@ -109,7 +112,7 @@ func (r *FailedRun) compareWithReplies(o *operation, tookEffect bool) *mismatch 
 
 	last := heard[len(heard)-1]
 	if r.hasErrMaybe() && changesError(o, tries, heard) {
-		m := &mismatch{tries: []*timeline.Try{last}, invented: true, what: i18n.Sprintf(
+		m := &mismatch{tries: []*timeline.Try{last}, invented: true, what: sentence.New("changes-error",
 			"Client %d returns %s from %s, but the last reply that it received was %s.",
 			"客户端 %[1]d 从 %[3]s 返回了 %[2]s，但它收到的最后一个回复是 %[4]s。", client, o.Err, o.Name, last.Err())}
 		if o.Err == "ErrMaybe" {
@@ -118,12 +121,13 @@ func (r *FailedRun) compareWithReplies(o *operation, tookEffect bool) *mismatch 
 		return m
 	}
 	if changesValue(o, heard) {
-		return &mismatch{tries: []*timeline.Try{last}, what: i18n.Sprintf(
+		return &mismatch{tries: []*timeline.Try{last}, what: sentence.New("changes-value",
 			"Client %d returns a value or version from Get that none of its replies contains.",
 			"客户端 %d 从 Get 返回的值或版本，不在它收到的任何回复里。", client)}
 	}
 	if done := effectiveTry(tries, tookEffect); r.hasErrMaybe() && o.Err == "ErrVersion" && done != nil {
-		return &mismatch{rule: missingMaybe, tries: []*timeline.Try{done, tries[len(tries)-1]}, what: i18n.Sprintf(
+		return &mismatch{rule: missingMaybe, tries: []*timeline.Try{done, tries[len(tries)-1]}, what: sentence.New(
+			"hides-maybe",
 			"Client %d sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 			"客户端 %d 把一个 Put 发送了不止一次。它已经生效，clerk 却返回 ErrVersion 而不是 ErrMaybe。", client)}
 	}
@@ -186,7 +190,7 @@ func effectiveTry(tries []*timeline.Try, tookEffect bool) *timeline.Try {
 func (r *FailedRun) blameClerk(x timeline.Explanation, o *operation, m *mismatch) *Cause {
 	cause := newCause(cmp.Or(m.rule, clerkResult), grader.CauseWrong, o.End, o.Node)
 	cause.steps = r.Timeline.Follow(r.Violation, r.Messages, o, m.tries...)
-	cause.What = m.what
+	cause.say(m.what)
 	cause.hint = m.hint
 	if m.hint.IsZero() && m.rule == nil {
 		cause.hint = x.First // labgob may have warned that a reused variable kept a field of an earlier reply

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim/tester"
 	"github.com/raftlab/raftlab/internal/source/callgraph"
 )
@@ -76,9 +77,9 @@ func (r *FailedRun) describeIdleLeader(l *timeline.IdleLeader) *Cause {
 		return nil
 	}
 	cause := newCause(leaderIdle, grader.CauseStall, l.Time, l.Server)
-	cause.What = i18n.Sprintf(
+	cause.say(sentence.New("leads-without-entry",
 		"Server %d leads term %d without an entry of that term, and its heartbeats show uncommitted entries after index %d.",
-		"服务器 %d 是任期 %d 的领导者，却没有这个任期的条目，而它的心跳表明索引 %d 之后还有未提交的条目。", l.Server, l.Term, l.Commit)
+		"服务器 %d 是任期 %d 的领导者，却没有这个任期的条目，而它的心跳表明索引 %d 之后还有未提交的条目。", l.Server, l.Term, l.Commit))
 	return cause
 }
 
@@ -112,8 +113,9 @@ func (r *FailedRun) findReturnedRefusal() *Cause {
 
 	cause := newCause(refusalReturned, grader.CauseWrong, o.End, o.Node)
 	cause.hints = []i18n.Text{hint}
-	cause.What = i18n.Sprintf("Client %d returns %s from %s, instead of trying again.", "客户端 %[1]d 从 %[3]s 返回了 %[2]s，而没有重试。",
-		o.Node-r.Servers, o.Err, o.Name)
+	cause.say(sentence.New("returns-refusal",
+		"Client %d returns %s from %s, instead of trying again.", "客户端 %[1]d 从 %[3]s 返回了 %[2]s，而没有重试。",
+		o.Node-r.Servers, o.Err, o.Name))
 	cause.addLines(r.showReturns(clerk, o, false))
 	return cause
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -137,14 +138,15 @@ func (r *serviceRun) explainWait(p *proposal) *Cause {
 	}
 	switch {
 	case r.missesResult(p) && !r.distrustsRaft():
-		return r.stallAt(p, resultMissed, i18n.Sprintf(
+		return r.stallAt(p, resultMissed, sentence.New("misses-result",
 			"Server %d calls Start in %s, and Raft delivers the entry, but %[2]s never gets the result.",
 			"服务器 %d 在 %s 中调用了 Start，Raft 也交付了该条目，但 %[2]s 始终没有得到结果。", p.server, name), starts, r.showMissedResult(p))
 	case r.hasRunFor(p.deposed, minHandlerWait):
-		return r.stallAt(p, submitWaits, i18n.Sprintf("Server %d stops being the leader while %s waits, and %[2]s keeps waiting.",
+		return r.stallAt(p, submitWaits, sentence.New("waits-while-deposed",
+			"Server %d stops being the leader while %s waits, and %[2]s keeps waiting.",
 			"%[2]s 等待期间，服务器 %[1]d 不再是领导者，而 %[2]s 仍在等待。", p.server, name), starts, waits)
 	case p.deposed < 0 && r.hasRunFor(p.start, minRaftSilence) && r.isRaftSilent(p.server):
-		return r.stallAt(p, raftSilent, i18n.Sprintf(
+		return r.stallAt(p, raftSilent, sentence.New("handler-gets-nothing",
 			"Server %d calls Start in %s and stays the leader, but Raft delivers nothing to its service in the last %d s.",
 			"服务器 %d 在 %s 中调用了 Start，并且一直是领导者，但在最后 %d 秒里 Raft 没有向它的服务交付任何内容。",
 			p.server, name, int(minRaftSilence/sim.Second)))
@@ -174,15 +176,15 @@ func (r *serviceRun) explainTimeouts(retries []*proposal) *Cause {
 	}
 
 	p := missed[len(missed)-1]
-	return r.stallAt(p, resultMissed, i18n.Sprintf(
+	return r.stallAt(p, resultMissed, sentence.New("misses-result-and-gives-up",
 		"Server %d calls Start in %s, and Raft delivers the entry, but %[2]s waits on and gives up. Each retry ends in the same way.",
 		"服务器 %d 在 %s 中调用了 Start，Raft 也交付了该条目，但 %[2]s 继续等待，最后放弃。每次重试都是如此。",
 		p.server, r.Statement(p.start).Function.Name.Name), r.showApplierDecision(p.delivery), r.showAction(p.start))
 }
 
-func (r *serviceRun) stallAt(p *proposal, rule *rule, what i18n.Text, lines ...[]Line) *Cause {
+func (r *serviceRun) stallAt(p *proposal, rule *rule, what sentence.Sentence, lines ...[]Line) *Cause {
 	cause := newCause(rule, grader.CauseStall, r.Time(p.start), p.server)
-	cause.What = what
+	cause.say(what)
 	cause.addLines(slices.Concat(lines...))
 	return cause
 }

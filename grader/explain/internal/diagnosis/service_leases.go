@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/internal/activity"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/history"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -49,7 +50,7 @@ var leaseCutShort = &rule{
 		// The client's own measurement of that time begins somewhere around its first read.
 		asks := r.Last(c.rival.node, 0, reads[0].Sent, r.callingClerk())
 		receives := r.findNext(c.rival.node, reads[0].Returned, r.inLockPackage())
-		return r.newFinding(sent, i18n.Sprintf(
+		return r.newFinding(sent, sentence.New("overwrites-lease",
 			"Client %d's Acquire overwrites the value with which client %d holds the lock. It first received that value "+
 				"%.3f s earlier, but a lease lasts %d s.",
 			"客户端 %d 的 Acquire 覆盖了客户端 %d 用来持有锁的值。它在 %.3f 秒之前才第一次收到这个值，而租期是 %d 秒。",
@@ -96,7 +97,7 @@ var tokenErased = &rule{
 		if before.operation.name != "Release" || before.value != `""` || r.readsOf(o.node, before, taking.call) == nil {
 			return nil
 		}
-		return r.newFinding(before.tries[0].Sent, i18n.Sprintf(
+		return r.newFinding(before.tries[0].Sent, sentence.New("erases-token",
 			"Client %d's Release stores an empty value under the lock's key. The next write is that of client %d's Acquire.",
 			"客户端 %d 的 Release 在锁的键下存入了空值。下一次写入来自客户端 %d 的 Acquire。", before.operation.client, o.client),
 			r.show(i18n.Text{}, before.call, taking.call))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 )
 
@@ -161,7 +162,7 @@ var versionIgnored = &rule{
 			}
 			put := [2]string{w.key, r.scalarIn(t.Record, "Version")}
 			if version, err := strconv.Atoi(put[1]); err == nil && used[put] {
-				return r.newFinding(t.Answered, i18n.Sprintf(
+				return r.newFinding(t.Answered, sentence.New("accepts-version-twice",
 					"Server %d answers OK to two different Puts for version %d of the lock's key.",
 					"对锁的键的版本 %[2]d，服务器 %[1]d 向两个不同的 Put 都回复了 OK。", t.Peer, version),
 					r.showReplySource(t)).marking(r.placeOfAnswer(t.Answered))
@@ -193,7 +194,7 @@ var lockFreed = &rule{
 			return nil
 		}
 
-		return r.newFinding(w.tries[0].Sent, i18n.Sprintf(
+		return r.newFinding(w.tries[0].Sent, sentence.New("overwrites-lock",
 			"Client %d's %s overwrites the value with which client %d holds the lock. Client %d then gets the lock too.",
 			"客户端 %d 的 %s 覆盖了客户端 %d 用来持有锁的值。随后客户端 %d 也得到了锁。",
 			w.operation.client, method, c.holder.client, c.rival.client), r.show(roleReplaces, w.call))
@@ -239,7 +240,7 @@ var lockTaken = &rule{
 		}
 		o, c := r.suspects[0], r.findLockConflict()
 		if c == nil || c.writes == nil {
-			return r.newFinding(o.end, i18n.Text{}, r.showAcquire(o), r.showRelease(o), r.showMakeLock(o))
+			return r.newFinding(o.end, sentence.Sentence{}, r.showAcquire(o), r.showRelease(o), r.showMakeLock(o))
 		}
 		if c.taking == nil && r.successOf(c, o) != nil {
 			o = c.holder // only the rival had a reason to return
@@ -258,7 +259,7 @@ var lockTaken = &rule{
 		case endsWithWrite && r.successOf(c, o) == nil && r.showClerkReturn(o) != nil:
 			lines = r.showClerkReturn(o)
 		}
-		return r.newFinding(o.end, i18n.Text{}, lines)
+		return r.newFinding(o.end, sentence.Sentence{}, lines)
 	},
 }
 

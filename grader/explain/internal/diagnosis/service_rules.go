@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/internal/keyhistory"
 	"github.com/raftlab/raftlab/grader/explain/internal/place"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -22,7 +23,7 @@ type serviceContext struct {
 
 // newFinding returns a finding with the message `what`. `at` is the index of the mistake in the execution trace. The
 // lists of source lines are concatenated.
-func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *finding {
+func (r serviceContext) newFinding(at int, what sentence.Sentence, lines ...[]Line) *finding {
 	return &finding{
 		rule: r.rule, server: int(r.Marks[at].Server), at: at, message: what,
 		lines: func() []Line { return slices.Concat(lines...) },
@@ -84,12 +85,12 @@ var raftSilent = &rule{
 		seconds := int(minRaftSilence / sim.Second)
 		for _, p := range r.proposals {
 			if p.start > o.begin && p.leadsAt(end) && reached[p.server] {
-				return r.newFinding(p.start, i18n.Sprintf(
+				return r.newFinding(p.start, sentence.New("leader-gets-nothing",
 					"Server %d is the leader and calls Start, but Raft delivers nothing to its service in the last %d s.",
 					"服务器 %d 是领导者，并且调用了 Start，但在最后 %d 秒里 Raft 没有向它的服务交付任何内容。", p.server, seconds))
 			}
 		}
-		return r.newFinding(start, i18n.Sprintf(
+		return r.newFinding(start, sentence.New("no-server-gets-anything",
 			"In the last %d s, Raft delivers nothing to the service on any of the %d servers that client %d reaches.",
 			"在最后 %[1]d 秒里，客户端 %[3]d 联系到的 %[2]d 台服务器上，Raft 都没有向服务交付任何内容。", seconds, len(reached), o.client))
 	},
@@ -108,7 +109,8 @@ var noReply = &rule{
 			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
 			asksServer := o.tries != nil && !o.isLockOp() // a lock leaves that to its clerk
 			if asksServer && claimsResult && !r.gotReply(o) && r.affectsSuspects(o) {
-				f := r.newFinding(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
+				f := r.newFinding(o.end, sentence.New("returns-before-reply",
+					"Client %d returns from %s before any reply has arrived.",
 					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.showEarlyReturn(o))
 				return f.marking(func() *place.Place { return place.Returns(r.Trace, r.findInOperation(o, anything)) })
 			}
@@ -139,7 +141,8 @@ var appliedTwice = &rule{
 		}
 		m := r.symptom.Mistake
 		o := r.operations[slices.IndexFunc(r.operations, func(o *clientOp) bool { return o.begin == m.Operation })]
-		return r.newFinding(m.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
+		return r.newFinding(m.At, sentence.New("appends-twice",
+			"Server %d applies an Append of client %d to %s a second time.",
 			"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", m.Node, o.client, m.Field),
 			r.showRenumbering(o, m.At), r.show(i18n.Text{}, m.Code...)).marking(placeOfMistake(m))
 	},
@@ -180,7 +183,8 @@ var sameNumbers = &rule{
 			c := o.tries[0]
 			numbers := c.numbers()
 			return r.newFinding(c.Sent,
-				i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
+				sentence.New("reuses-numbers",
+					"Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
 					"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
 					o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
 				firstLines(1, r.showFieldOrigin(c.Sent, numbers[0].Name)),
@@ -233,7 +237,8 @@ var notStarted = &rule{
 				continue
 			}
 			return r.newFinding(c.Answered,
-				i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
+				sentence.New("answers-without-start",
+					"Server %d answers this request of client %d's %s without calling Start.",
 					"服务器 %d 没有调用 Start，就回复了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name),
 				r.showReplySource(c)).marking(r.placeOfAnswer(c.Answered))
 		}
@@ -278,7 +283,7 @@ var answerSource = &rule{
 			return nil
 		}
 		o := r.suspects[0]
-		return r.newFinding(o.answeredTry().Answered, i18n.Text{}, r.showReplySource(o.answeredTry()))
+		return r.newFinding(o.answeredTry().Answered, sentence.Sentence{}, r.showReplySource(o.answeredTry()))
 	},
 }
 
@@ -300,7 +305,7 @@ var handlerLoops = &rule{
 			delivered[id]++
 			if delivered[id] == minStarts {
 				role := i18n.New("calls Start again and again for one request", "为同一个请求反复调用 Start")
-				return r.newFinding(p.start, i18n.Text{}, r.show(role, r.findCallInLoop(p.start)))
+				return r.newFinding(p.start, sentence.Sentence{}, r.show(role, r.findCallInLoop(p.start)))
 			}
 		}
 		return nil
@@ -325,6 +330,6 @@ var clientWaits = &rule{
 		if o == nil || !o.isLockOp() {
 			return nil
 		}
-		return r.newFinding(o.begin, i18n.Text{}, r.showStuckLock(o))
+		return r.newFinding(o.begin, sentence.Sentence{}, r.showStuckLock(o))
 	},
 }

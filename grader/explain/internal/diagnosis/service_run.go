@@ -79,7 +79,7 @@ func (r *serviceRun) explainBy(rules ...*rule) *Cause {
 		}
 
 		cause := newCause(rule, r.kindOf(rule), r.Time(f.at), f.server)
-		cause.What = f.message
+		cause.say(f.message)
 		lines := f.lines()
 		cause.addLines(lines)
 		if f.place != nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 )
 
 // A missingFeature is code that a run needs, and that the student has not written yet.
@@ -14,10 +15,10 @@ import (
 // a later part of the lab. Second, the source contains nothing that could do the job, because a run alone can't
 // distinguish missing code from code that a bug keeps from running.
 type missingFeature struct {
-	message   i18n.Text // describes the missing feature
-	advice    i18n.Text // describes the code to write next
-	functions decls     // the functions that the student has to edit
-	lines     []Line    // the lines to show; if nil, the signatures of the functions are shown
+	message   sentence.Sentence // describes the missing feature
+	advice    i18n.Text         // describes the code to write next
+	functions decls             // the functions that the student has to edit
+	lines     []Line            // the lines to show; if nil, the signatures of the functions are shown
 	// uncalled are functions that would do the job if they were called.
 	uncalled decls
 
@@ -54,7 +55,7 @@ func (r *FailedRun) Unwritten() *Cause {
 
 	c := newCause(unwritten, grader.CauseUnwritten, r.Violation.Time, max(0, r.Violation.Server))
 	c.hints = []i18n.Text{hint} // any other hint would address only a symptom
-	c.What = feature.message
+	c.say(feature.message)
 	if feature.lines == nil {
 		feature.lines = r.showSignatures(feature.functions, i18n.Text{})
 	}

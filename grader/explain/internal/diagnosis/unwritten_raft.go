@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/source/callgraph"
 )
@@ -101,7 +102,7 @@ func lacksElections(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: firstOf(background.Named("ticker"), r.entry.constructor),
-		message: i18n.Sprintf("No server asks for votes yet: nothing that %s starts sends RequestVote.",
+		message: sentence.New("no-elections", "No server asks for votes yet: nothing that %s starts sends RequestVote.",
 			"还没有服务器请求投票：%s 启动的代码都不发送 RequestVote。", r.constructorName()),
 		advice: i18n.Sprintf("%s starts a goroutine that waits for a random election timeout. If the server hears from no "+
 			"leader in that time, it starts a new term, votes for itself, and sends RequestVote to all other servers.",
@@ -113,7 +114,8 @@ func lacksElections(r *FailedRun) *missingFeature {
 func lacksVoting(r *FailedRun) *missingFeature {
 	return &missingFeature{
 		functions: r.calledHandlers(r.raft).Named("RequestVote").Stubs(),
-		message: i18n.New("Servers ask for votes, but the RequestVote handler is not written yet.",
+		message: sentence.New("no-vote-handler",
+			"Servers ask for votes, but the RequestVote handler is not written yet.",
 			"服务器在请求选票，但 RequestVote 处理函数还没有写。"),
 		advice: i18n.New("the RequestVote handler says yes to the first candidate of a term, and remembers that vote. The "+
 			"candidate becomes leader when more than half of the servers have voted for it.",
@@ -127,7 +129,8 @@ func lacksGetState(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: r.entry.getState.Named("GetState").Where(func(d *decl) bool { return d.IsStub() || hidesState(d) }),
-		message: i18n.New("The servers hold elections, but GetState still returns a constant instead of the server's term or role.",
+		message: sentence.New("no-get-state",
+			"The servers hold elections, but GetState still returns a constant instead of the server's term or role.",
 			"服务器在进行选举，但 GetState 返回的仍是常量，而不是服务器的任期或角色。"),
 		advice: i18n.New("GetState takes the lock, and returns the current term and whether this server is the leader. The "+
 			"tests use it to find the leader.",
@@ -184,7 +187,8 @@ func lacksCounting(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: r.requestBuilders(handler[0]),
-		message: i18n.Sprintf("Candidates ask for votes, but don't count them yet: they never read %s.",
+		message: sentence.New("no-vote-count",
+			"Candidates ask for votes, but don't count them yet: they never read %s.",
 			"候选人在请求选票，但还没有计票：它们从不读取 %s。", answers[0]),
 		advice: i18n.New("the candidate counts the granted votes, including its own. With more than half of all servers, it "+
 			"becomes leader, if it is still a candidate in that term.",
@@ -250,7 +254,8 @@ func lacksHeartbeats(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: firstOf(promotes, r.entry.constructor), lines: promotions, uncalled: unstarted,
-		message: i18n.New("A server wins the election, but sends no heartbeats yet. All RPCs in this run ask for votes.",
+		message: sentence.New("no-heartbeats",
+			"A server wins the election, but sends no heartbeats yet. All RPCs in this run ask for votes.",
 			"有服务器赢得了选举，但它还不发送心跳。这次运行中的所有 RPC 都是在请求投票。"),
 		advice: i18n.New("the leader sends heartbeats. It calls AppendEntries on all other servers as soon as it has won, and "+
 			"then about every 100 ms. The handler restarts the follower's election timer.",
@@ -261,7 +266,8 @@ func lacksHeartbeats(r *FailedRun) *missingFeature {
 func lacksHeartbeatHandler(r *FailedRun) *missingFeature {
 	return &missingFeature{
 		functions: r.calledHandlers(r.raft).Named("AppendEntries").Stubs(),
-		message: i18n.New("The leader sends AppendEntries, but its handler is not written yet.",
+		message: sentence.New("no-append-handler",
+			"The leader sends AppendEntries, but its handler is not written yet.",
 			"领导者在发送 AppendEntries，但它的处理函数还没有写。"),
 		advice: i18n.New("the AppendEntries handler refuses an older term. Otherwise the server takes the leader's term, becomes "+
 			"a follower, and restarts its election timer.",
@@ -281,7 +287,8 @@ func lacksStart(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: r.entry.start.Where(func(d *decl) bool { return d.IsStub() || ignoresCommand(d) }),
-		message:   i18n.Sprintf("%s doesn't add its command to the log yet.", "%s 还没有把命令加入日志。", name),
+		message: sentence.New("no-start",
+			"%s doesn't add its command to the log yet.", "%s 还没有把命令加入日志。", name),
 		advice: i18n.Sprintf("on the leader, %s adds the command to the log and returns its index, the term and true. On any "+
 			"other server, it returns false.",
 			"在领导者上，%s 把命令加入日志，返回它的索引、任期和 true。在其他服务器上，它返回 false。", name),
@@ -334,7 +341,7 @@ func lacksReplication(r *FailedRun) *missingFeature {
 	case entries == nil, !senders.Mentions(entries...) && !fillsAllFields:
 		return &missingFeature{
 			functions: r.requestBuilders(handler[0]),
-			message: i18n.New("The leader's AppendEntries carries no log entries yet.",
+			message: sentence.New("no-entries-sent", "The leader's AppendEntries carries no log entries yet.",
 				"领导者的 AppendEntries 还没有携带日志条目。"),
 			advice: i18n.New("the leader sends each follower the entries from its nextIndex on, with the index and the term of "+
 				"the entry before them (Figure 2).",
@@ -343,7 +350,8 @@ func lacksReplication(r *FailedRun) *missingFeature {
 	default:
 		return &missingFeature{
 			functions: notReaching(handler, entries...),
-			message: i18n.Sprintf("Followers store no entries yet: the AppendEntries handler never reads %s.",
+			message: sentence.New("no-entries-stored",
+				"Followers store no entries yet: the AppendEntries handler never reads %s.",
 				"跟随者还不存储条目：AppendEntries 处理函数从不读取 %s。", entries[0]),
 			advice: i18n.New("the AppendEntries handler checks prevLogIndex and prevLogTerm, removes conflicting entries, and "+
 				"appends the new ones (Figure 2).",
@@ -384,7 +392,8 @@ func lacksCommit(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: r.requestBuilders(handler[0]),
-		message:   i18n.New("The leader doesn't advance commitIndex yet.", "领导者还不会推进 commitIndex。"),
+		message: sentence.New("no-commit",
+			"The leader doesn't advance commitIndex yet.", "领导者还不会推进 commitIndex。"),
 		advice: i18n.New("after a successful AppendEntries, the leader updates the follower's matchIndex. It raises commitIndex "+
 			"to the last entry of its own term that a majority has (Figure 2).",
 			"AppendEntries 成功后，领导者更新该跟随者的 matchIndex，并把 commitIndex 提高到多数派已有的、本任期的最后一个条目（图 2）。"),
@@ -398,7 +407,8 @@ func lacksApplier(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: r.entry.constructor, uncalled: r.raft.Mentioning("CommandValid"),
-		message: i18n.New("Raft sends nothing on applyCh yet.", "Raft 还没有向 applyCh 发送任何内容。"),
+		message: sentence.New("no-applier",
+			"Raft sends nothing on applyCh yet.", "Raft 还没有向 applyCh 发送任何内容。"),
 		advice: i18n.Sprintf("%s starts a goroutine that sends each committed entry on applyCh, in order, as a value of type %s. An "+
 			"entry is committed when the leader knows that a majority has it, and followers learn that from leaderCommit.",
 			"%s 启动一个 goroutine，把每个已提交的条目按顺序作为 %s 发送到 applyCh。领导者得知多数派已有某个条目时，它就被提交；跟随者通过 leaderCommit 得知这一点。",
@@ -418,13 +428,15 @@ func lacksPersist(r *FailedRun) *missingFeature {
 
 	missing := &missingFeature{
 		functions: firstOf(r.raftMethod("persist"), r.entry.constructor),
-		message:   i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
+		message: sentence.New("no-persist",
+			"A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
 		advice: i18n.Sprintf("persist saves the term, the vote and the log. Call it whenever one of them changes. %s reads them "+
 			"back with readPersist.",
 			"persist 保存任期、投票和日志。它们之中任何一个改变时都要调用它。%s 再用 readPersist 把它们读回来。", r.constructorName()),
 	}
 	if missing.functions.Mentions(saving...) {
-		missing.message = i18n.New("A server restarts, but nothing calls persist yet.", "有服务器重启了，但还没有代码调用 persist。")
+		missing.message = sentence.New("no-persist-call",
+			"A server restarts, but nothing calls persist yet.", "有服务器重启了，但还没有代码调用 persist。")
 	}
 	return missing
 }
@@ -435,7 +447,7 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 	}
 
 	missing := &missingFeature{
-		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.",
+		message: sentence.New("no-read-persist", "A server restarts, but Raft doesn't read its saved state back yet.",
 			"有服务器重启了，但 Raft 还不会读回已保存的状态。"),
 		advice: i18n.Sprintf("%s passes the result of ReadRaftState to readPersist. That decodes the term, the vote and the log, "+
 			"in the order in which persist has encoded them.",
@@ -457,7 +469,8 @@ func lacksCompaction(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: r.raftMethod("Snapshot").Stubs(),
-		message:   i18n.New("Raft's Snapshot is not written yet, so the log only grows.", "Raft 的 Snapshot 还没有写，所以日志只增不减。"),
+		message: sentence.New("no-log-compaction",
+			"Raft's Snapshot is not written yet, so the log only grows.", "Raft 的 Snapshot 还没有写，所以日志只增不减。"),
 		advice: i18n.New("Snapshot removes the entries up to its index from the log, and saves the snapshot together with the state.",
 			"Snapshot 从日志里删掉截至该索引的条目，并把快照和状态一起保存。"),
 	}
@@ -467,7 +480,8 @@ func lacksSnapshotTransfer(r *FailedRun) *missingFeature {
 	if stubs := r.calledHandlers(r.raft).Named("InstallSnapshot").Stubs(); stubs != nil {
 		return &missingFeature{
 			functions: stubs,
-			message: i18n.New("The leader sends InstallSnapshot, but its handler is not written yet.",
+			message: sentence.New("no-snapshot-handler",
+				"The leader sends InstallSnapshot, but its handler is not written yet.",
 				"领导者在发送 InstallSnapshot，但它的处理函数还没有写。"),
 			advice: i18n.New("the InstallSnapshot handler replaces the entries that the snapshot covers, saves the snapshot, and "+
 				"has it sent on applyCh (Figure 13).",
@@ -500,7 +514,8 @@ func lacksSnapshotTransfer(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: r.requestBuilders(appends[0]), explainsFault: true,
-		message: i18n.New("A follower has missed entries that the leader's snapshot covers, but the leader sends no snapshots yet.",
+		message: sentence.New("no-snapshots-sent",
+			"A follower has missed entries that the leader's snapshot covers, but the leader sends no snapshots yet.",
 			"有跟随者缺少已被领导者快照覆盖的条目，但领导者还不会发送快照。"),
 		advice: i18n.New("if a follower's nextIndex is no longer in the log, the leader sends InstallSnapshot instead of "+
 			"AppendEntries. The follower saves the snapshot, and sends it on applyCh (Figure 13).",

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/source/callgraph"
 )
 
@@ -47,7 +48,8 @@ func lacksLock(r *FailedRun) *missingFeature {
 	if acquire := neverWrites("Acquire"); acquire != nil {
 		return &missingFeature{
 			functions: acquire,
-			message:   i18n.New("Acquire doesn't write to the key/value service yet.", "Acquire 还不会向键值服务写入。"),
+			message: sentence.New("no-acquire",
+				"Acquire doesn't write to the key/value service yet.", "Acquire 还不会向键值服务写入。"),
 			advice: i18n.Sprintf("Acquire reads the lock's key with Get. If the lock is free, it writes this client's unique ID "+
 				"with %s, on the condition that the key hasn't changed. It repeats both until that succeeds.",
 				"Acquire 用 Get 读取锁的键。如果锁空闲，就用 %s 写入本客户端唯一的 ID，条件是这个键没有变过。重复这两步，直到成功。", write),
@@ -59,7 +61,8 @@ func lacksLock(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: neverWrites("Release"),
-		message:   i18n.New("Release doesn't write to the key/value service yet.", "Release 还不会向键值服务写入。"),
+		message: sentence.New("no-release",
+			"Release doesn't write to the key/value service yet.", "Release 还不会向键值服务写入。"),
 		advice: i18n.Sprintf("if this client holds the lock, Release uses %s to write the value that tells Acquire that the lock is free.",
 			"如果本客户端持有锁，Release 就用 %s 写入 Acquire 认作空闲的那个值。", write),
 	}
@@ -88,7 +91,8 @@ func lacksClerkRPC(pkg decls, needed, all []string) *missingFeature {
 
 	missing := &missingFeature{
 		functions: silent, advice: adviceReplicatedClerk,
-		message: i18n.Sprintf("The clerk of package %s sends no RPC yet in %s.", "%s 包的 clerk 在 %s 中还不发送 RPC。",
+		message: sentence.New("no-clerk-rpc",
+			"The clerk of package %s sends no RPC yet in %s.", "%s 包的 clerk 在 %s 中还不发送 RPC。",
 			pkg[0].Package, namesOf(silent)),
 	}
 	// In the labs up to 2024, Put and Append only call PutAppend, so the missing code belongs in PutAppend.
@@ -164,7 +168,7 @@ func lacksHandler(r *FailedRun) *missingFeature {
 
 		missing := &missingFeature{
 			functions: stubs,
-			message: i18n.Sprintf("The clerk sends %s, but its handler is not written yet.",
+			message: sentence.New("no-service-handler", "The clerk sends %s, but its handler is not written yet.",
 				"clerk 发送了 %s，但它的处理函数还没有写。", stubs[0].Name),
 			advice: r.handlerAdvice(pkg),
 		}
@@ -215,7 +219,7 @@ func lacksRetries(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: withoutRetry,
-		message: i18n.Sprintf("A request gets no reply, but the clerk doesn't retry yet in %v.",
+		message: sentence.New("no-retries", "A request gets no reply, but the clerk doesn't retry yet in %v.",
 			"有请求没有得到回复，但 clerk 在 %v 中还不会持续重试。", namesOf(withoutRetry)),
 		advice: i18n.New("while Call returns false, the clerk sleeps for a moment and sends the request again. If a repeated Put "+
 			"gets ErrVersion, the first one may have worked, so the clerk returns ErrMaybe.",
@@ -313,7 +317,8 @@ func lacksProposal(r *FailedRun) *missingFeature {
 		if !pkg.Live().Mentions(append(r.proposers(), "Submit")...) {
 			return &missingFeature{
 				functions: r.calledHandlers(pkg), advice: r.handlerAdvice(pkg),
-				message: i18n.New("The handlers don't pass any operation to Raft yet.", "处理函数还没有把任何操作交给 Raft。"),
+				message: sentence.New("no-proposals",
+					"The handlers don't pass any operation to Raft yet.", "处理函数还没有把任何操作交给 Raft。"),
 			}
 		}
 	}
@@ -323,7 +328,7 @@ func lacksProposal(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: r.rsm.Named("Submit"), explainsFault: true,
-		message: i18n.New("Submit never calls Start.", "Submit 从不调用 Start。"),
+		message: sentence.New("no-start-in-submit", "Submit never calls Start.", "Submit 从不调用 Start。"),
 		advice: i18n.New("Submit wraps the request in an Op with a unique ID, and passes that to Raft's Start. On the leader, it "+
 			"waits until the Op has come out of applyCh, and returns OK and the result of DoOp.",
 			"Submit 把请求包装成带唯一 ID 的 Op，交给 Raft 的 Start。在领导者上，它等到这个 Op 从 applyCh 出来，再返回 OK 和 DoOp 的结果。"),
@@ -349,12 +354,13 @@ func lacksReader(r *FailedRun) *missingFeature {
 		case !live.Mentions("Command"):
 			missing.functions = firstOf(live.Mentioning("applyCh"), constructor(pkg))
 			missing.uncalled = pkg.Mentioning("Command")
-			missing.message = i18n.New("Nothing reads the commands that Raft delivers on applyCh yet.",
+			missing.message = sentence.New("no-apply-reader",
+				"Nothing reads the commands that Raft delivers on applyCh yet.",
 				"还没有代码读取 Raft 通过 applyCh 交付的命令。")
 			return missing
 		case r.rsm != nil && !live.Mentions("DoOp"):
 			missing.functions = live.Mentioning("Command")
-			missing.message = i18n.New("Package rsm never calls DoOp.", "rsm 包从不调用 DoOp。")
+			missing.message = sentence.New("no-do-op-call", "Package rsm never calls DoOp.", "rsm 包从不调用 DoOp。")
 			return missing
 		}
 	}
@@ -378,13 +384,14 @@ func lacksWaiting(r *FailedRun) *missingFeature {
 		case !reached.Waits():
 			return &missingFeature{
 				functions: callers, advice: next, explainsFault: r.sawPart(timeline.Voting),
-				message: i18n.Sprintf("%s doesn't wait yet until Raft has committed the operation.",
+				message: sentence.New("no-wait-for-commit",
+					"%s doesn't wait yet until Raft has committed the operation.",
 					"%s 还不会等待 Raft 提交该操作。", callers[0].Name),
 			}
 		case r.violates(check.ClientProgress) && !mayFetchResult(reached) && !pkg.Live().Wakes():
 			return &missingFeature{
 				functions: applyReaders(pkg), advice: next,
-				message: i18n.Sprintf("%s waits for its result, but nothing sends it yet.",
+				message: sentence.New("no-result-sent", "%s waits for its result, but nothing sends it yet.",
 					"%s 在等待结果，但还没有代码把结果发给它。", callers[0].Name),
 			}
 		}
@@ -408,14 +415,15 @@ func lacksDoOp(r *FailedRun) *missingFeature {
 			continue
 		}
 		if stubs := doOp.Stubs(); stubs != nil {
-			what := i18n.New("The handlers submit their requests, but DoOp is not written yet.", "处理函数提交了请求，但 DoOp 还没有写。")
+			what := sentence.New("no-do-op",
+				"The handlers submit their requests, but DoOp is not written yet.", "处理函数提交了请求，但 DoOp 还没有写。")
 			return &missingFeature{functions: stubs, message: what, advice: next, explainsFault: true}
 		}
 
 		for _, handler := range r.calledHandlers(pkg) {
 			request := submittedType(handler)
 			if request != "" && doOp.Reach().Matches(requestType) && !doOp.Reach().Mentions(request) {
-				what := i18n.Sprintf("%s submits a %s, but DoOp has no case for that type yet.",
+				what := sentence.New("no-do-op-case", "%s submits a %s, but DoOp has no case for that type yet.",
 					"%s 提交了 %s，但 DoOp 还没有处理这个类型的分支。", handler.Name, request)
 				return &missingFeature{functions: doOp, message: what, advice: next, explainsFault: true}
 			}
@@ -474,7 +482,7 @@ func lacksSnapshotTrigger(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: applyReaders(pkg),
-		message: i18n.New("The service takes no snapshots yet, so Raft's log only grows.",
+		message: sentence.New("no-service-snapshots", "The service takes no snapshots yet, so Raft's log only grows.",
 			"服务还不会生成快照，所以 Raft 的日志只增不减。"),
 		advice: i18n.New("after each applied command, compare the size of Raft's saved state with maxraftstate, unless that is -1. "+
 			"When it gets close, pass the command's index and a snapshot of the service to Raft's Snapshot.",
@@ -499,12 +507,14 @@ func lacksSnapshotCode(r *FailedRun) *missingFeature {
 
 	switch {
 	case missing.functions.Named("Snapshot") != nil && (needed || r.violates(check.LogSize)):
-		missing.message = i18n.New("The service's Snapshot is not written yet. Its snapshot is empty, so a server that restarts or falls "+
-			"behind can't get its data from it.",
+		missing.message = sentence.New("no-snapshot-data",
+			"The service's Snapshot is not written yet. Its snapshot is empty, so a server that restarts or falls "+
+				"behind can't get its data from it.",
 			"服务的 Snapshot 还没有写。快照是空的，所以重启或落后的服务器无法从中取回数据。")
 	case needed:
-		missing.message = i18n.New("The service's Restore is not written yet, so a server that restarts or falls behind loses the data "+
-			"in the snapshot.",
+		missing.message = sentence.New("no-restore",
+			"The service's Restore is not written yet, so a server that restarts or falls behind loses the data "+
+				"in the snapshot.",
 			"服务的 Restore 还没有写，所以重启或落后的服务器会丢失快照里的数据。")
 	default:
 		return nil
@@ -535,7 +545,8 @@ func lacksSnapshotMessage(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: applyReaders(pkg), explainsFault: true,
-		message: i18n.New("A leader sends a snapshot to a follower, but the service doesn't handle snapshots from applyCh yet.",
+		message: sentence.New("no-snapshots-from-raft",
+			"A leader sends a snapshot to a follower, but the service doesn't handle snapshots from applyCh yet.",
 			"领导者向跟随者发送了快照，但服务还不会处理来自 applyCh 的快照。"),
 		advice: i18n.New("if a message from applyCh has SnapshotValid, restore the service's state from its Snapshot. Such a "+
 			"message has no command.",

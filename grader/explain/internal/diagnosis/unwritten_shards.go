@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 )
 
 // lacksConfiguration detects a controller that doesn't store or read the configuration yet. It also detects that the
@@ -41,7 +42,7 @@ func lacksConfiguration(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: silent, explainsFault: true,
-		message: i18n.Sprintf("The controller doesn't use the key/value server yet in %v.",
+		message: sentence.New("no-stored-config", "The controller doesn't use the key/value server yet in %v.",
 			"控制器在 %v 中还没有使用键值服务器。", namesOf(silent)),
 		advice: i18n.New("InitConfig stores the configuration's String under a fixed key, with Put. Query reads that key with Get, "+
 			"and returns the result of shardcfg.FromString.",
@@ -59,7 +60,7 @@ func lacksShardedClerk(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: silent,
-		message: i18n.Sprintf("The clerk of package shardkv asks no group yet in %v.",
+		message: sentence.New("no-group-request", "The clerk of package shardkv asks no group yet in %v.",
 			"shardkv 包的 clerk 在 %v 中还不会询问任何组。", namesOf(silent)),
 		advice: i18n.New("the clerk gets the configuration with Query, finds the group of the key's shard, and calls a clerk of "+
 			"package shardgrp for that group. After ErrWrongGroup, it starts again.",
@@ -97,13 +98,16 @@ func lacksChange(r *FailedRun) *missingFeature {
 	missing := &missingFeature{functions: r.controller.Named("ChangeConfigTo"), advice: adviceChange}
 	switch {
 	case missing.functions.Stubs() != nil:
-		missing.message = i18n.New("The test changes the configuration, but ChangeConfigTo does nothing yet.",
+		missing.message = sentence.New("no-config-change",
+			"The test changes the configuration, but ChangeConfigTo does nothing yet.",
 			"测试要变更配置，但 ChangeConfigTo 还什么都不做。")
 	case !r.askedGroups(anyRPC.MatchString) && !r.controller.Live().Mentions("shardgrp", "Call"):
-		missing.message = i18n.New("ChangeConfigTo moves no shards yet: it sends nothing to the groups.",
+		missing.message = sentence.New("no-shard-moves",
+			"ChangeConfigTo moves no shards yet: it sends nothing to the groups.",
 			"ChangeConfigTo 还不会移动分片：它不向各组发送任何请求。")
 	case notReaching(missing.functions, "Put", "Call") != nil:
-		missing.message = i18n.New("ChangeConfigTo doesn't store the new configuration yet.", "ChangeConfigTo 还不会保存新配置。")
+		missing.message = sentence.New("no-new-config",
+			"ChangeConfigTo doesn't store the new configuration yet.", "ChangeConfigTo 还不会保存新配置。")
 	default:
 		return nil
 	}
@@ -150,7 +154,8 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: r.controller.Named("ChangeConfigTo"), advice: adviceChange,
-		message: i18n.Sprintf("The controller freezes shards, but never calls %s.", "控制器冻结了分片，但从不调用 %s。", method[0].Name),
+		message: sentence.New("no-later-phase",
+			"The controller freezes shards, but never calls %s.", "控制器冻结了分片，但从不调用 %s。", method[0].Name),
 	}
 }
 
@@ -175,7 +180,8 @@ func lacksPolling(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: constructor(r.groupServer()),
-		message:   i18n.New("The groups don't ask the controller for configurations yet.", "各组还不会向控制器查询配置。"),
+		message: sentence.New("no-config-polling",
+			"The groups don't ask the controller for configurations yet.", "各组还不会向控制器查询配置。"),
 		advice: i18n.New("a goroutine asks the controller for the next configuration about every 100 ms, with Query, and puts it "+
 			"into Raft's log. A group answers ErrWrongGroup for the shards that it doesn't have.",
 			"一个 goroutine 大约每 100 毫秒用 Query 向控制器查询下一个配置，并把它写入 Raft 日志。对不属于自己的分片，组要回复 ErrWrongGroup。"),
@@ -199,7 +205,8 @@ func lacksMigration(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: server.Mentioning("Query"),
-		message: i18n.New("The configuration changes, but the groups send each other no shards yet.",
+		message: sentence.New("no-shard-transfer",
+			"The configuration changes, but the groups send each other no shards yet.",
 			"配置变了，但各组之间还不会传送分片。"),
 		advice: i18n.New("an RPC between groups that transfers a shard's keys and its table of duplicates. The new group puts them "+
 			"into its log, and serves the shard only after that.",
@@ -219,7 +226,7 @@ func lacksOwnership(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: firstOf(server.Named("DoOp"), applyReaders(server)),
-		message: i18n.New("The configuration changes, but no group answers ErrWrongGroup yet.",
+		message: sentence.New("no-wrong-group", "The configuration changes, but no group answers ErrWrongGroup yet.",
 			"配置变了，但还没有任何组会回复 ErrWrongGroup。"),
 		advice: i18n.New("each group records which shards it serves. When it executes an operation, it answers ErrWrongGroup if "+
 			"the key's shard is not among them, or is being moved away.",
@@ -244,7 +251,8 @@ func lacksRecovery(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: r.controller.Named("InitController").Stubs(),
-		message: i18n.New("A new controller takes over during a change, but InitController does nothing yet.",
+		message: sentence.New("no-controller-recovery",
+			"A new controller takes over during a change, but InitController does nothing yet.",
 			"变更进行到一半时有新的控制器接手，但 InitController 还什么都不做。"),
 		advice: i18n.New("ChangeConfigTo stores the next configuration under a second key, before it moves any shard. If "+
 			"InitController finds one there that is newer than the current one, it finishes that change.",

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/i18n/sentence"
 )
 
 // Compare returns both sides with their first difference, or nil if they agree. `persistent` lists the variables that
@@ -219,7 +220,7 @@ func (r *Restart) NotEncoded(v variable) *grader.Omission {
 	if slices.ContainsFunc(r.rows, mayHold) {
 		return nil
 	}
-	return r.encoder.omission(fieldOf(v), "%s returns without encoding %s.", "%s 没有编码 %s 就返回了。")
+	return r.encoder.omission(fieldOf(v), notEncoded)
 }
 
 // NotAssigned returns the omission if v was encoded, and the decoding function has no code that assigns it. Otherwise
@@ -234,7 +235,7 @@ func (r *Restart) NotAssigned(v variable) *grader.Omission {
 	if source := r.rows[i].source; source[len(source)-1] == name[len(name)-1] {
 		name = source
 	}
-	return r.decoder.omission(name, "%s returns without assigning %s.", "%s 没有给 %s 赋值就返回了。")
+	return r.decoder.omission(name, notAssigned)
 }
 
 // SnapshotNotRead returns the omission if a snapshot was saved, and the restart neither read it nor assigned v, which
@@ -249,17 +250,26 @@ func (r *Restart) SnapshotNotRead(v variable) *grader.Omission {
 		return nil
 	}
 	reader := newFunction(r.trace.Code, reads.Function, r.trace.ServerTypes[r.server])
-	return reader.omission(fieldOf(v), "%s returns without assigning %s.", "%s 没有给 %s 赋值就返回了。")
+	return reader.omission(fieldOf(v), notAssigned)
 }
 
-// omission returns nil if the server or the field has no name. The formats take the function and the variable.
-func (f *function) omission(missing field, en, zh string) *grader.Omission {
+func notEncoded(function, variable string) sentence.Sentence {
+	return sentence.New("not-encoded", "%s returns without encoding %s.", "%s 没有编码 %s 就返回了。", function, variable)
+}
+
+func notAssigned(function, variable string) sentence.Sentence {
+	return sentence.New("not-assigned", "%s returns without assigning %s.", "%s 没有给 %s 赋值就返回了。", function, variable)
+}
+
+// omission returns nil if the server or the field has no name.
+func (f *function) omission(missing field, describe func(function, variable string) sentence.Sentence) *grader.Omission {
 	if f.server == "" || missing[0] == "" {
 		return nil
 	}
 	file, _ := f.code.Position(f.decl.Pos())
 	name := f.spell(missing)
-	return &grader.Omission{File: file, Function: f.name(), Variable: name, What: i18n.Sprintf(en, zh, f.name(), name)}
+	what := describe(f.name(), name)
+	return &grader.Omission{File: file, Function: f.name(), Variable: name, What: what.Text, Sentence: what}
 }
 
 // RestoresAsSaved reports whether the integer v has the value that the saved bytes hold for it. If v is wrong
