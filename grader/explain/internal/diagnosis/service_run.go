@@ -55,10 +55,9 @@ func ExplainsService(broken check.Property) bool {
 
 // isAboutOperations reports whether a property is violated by an operation on a key or on a lock.
 func isAboutOperations(broken check.Property) bool {
-	return slices.Contains([]check.Property{
-		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.MutualExclusion,
-		check.FencingToken, check.ClientProgress, check.CommitWithoutMajority,
-	}, broken)
+	return slices.Contains([]check.Subject{
+		check.AboutResults, check.AboutOperations, check.AboutEarlyCommits,
+	}, check.SubjectOf(broken))
 }
 
 // FindInService returns the cause of a failure in a service such as a key/value store, or nil. The execution trace
