@@ -106,7 +106,7 @@ func TestWhatStudentsMaySee(t *testing.T) {
 	for _, x := range []struct {
 		text string
 		// The expected views at and after the deadline, as {lang, hints, hideTests, showSeeds}.
-		before, after view
+		before, after visibility
 	}{
 		{head, visibility{"en", 1, true, true}, visibility{"en", 1, false, true}},
 		{"", visibility{"en", 1, true, true}, visibility{"en", 1, true, true}},
