@@ -252,14 +252,14 @@ func TestBatch(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := Verify(t.Context(), o.Command, r, files, o.Lab, "")
+		v, err := Verify(t.Context(), o.Command, r, files, o.Lab, nil, "")
 		if err != nil || !v.Same {
 			t.Errorf("verify: %+v %v", v, err)
 		}
 
 		r.Result.Parts[0].Tests[0].Runs[0].Hash = strings.Repeat("0", 64)
 		r.Result.Parts[0].Tests[1].Points = 99
-		v, err = Verify(t.Context(), o.Command, r, files, o.Lab, "")
+		v, err = Verify(t.Context(), o.Command, r, files, o.Lab, nil, "")
 		if err != nil {
 			t.Errorf("verifying an altered result: got the error %v, want none", err)
 			continue

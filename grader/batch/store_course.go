@@ -39,6 +39,19 @@ func (s *Store) Course() (*Course, error) {
 	return &Course{}, nil
 }
 
+// KnownCourse is like Course, but returns nil if the folder doesn't tell how its results become points. That is so for
+// any folder without a ledger, such as a lab's .gradings.
+func (s *Store) KnownCourse() *Course {
+	if log, err := s.readLedger(); err != nil || len(log) == 0 {
+		return nil
+	}
+	c, err := s.Course()
+	if err != nil {
+		return nil
+	}
+	return c
+}
+
 // relocateCourse returns a copy of c with the course file's new path, if that file moved along with the results
 // folder. Otherwise it returns c unchanged.
 func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course {

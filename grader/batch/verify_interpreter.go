@@ -26,7 +26,8 @@ type InterpretedRun struct {
 }
 
 // Interpret repeats the failing runs of the stored result r with wazero's interpreter, and sets v.Interpreted. That
-// shows whether a bug in wazero's compiler caused a failure. The arguments are the same as for Verify.
+// shows whether a bug in wazero's compiler caused a failure. The arguments are the same as for Verify. If r is
+// from another release, it repeats the failing runs of the new grading instead.
 //
 // The interpreter is slow, so each run gets its own process, with as much time and memory as a whole submission
 // normally gets.
@@ -38,6 +39,9 @@ func (v *Verification) Interpret(ctx context.Context, command []string, r *Recor
 	}
 
 	failed := failingRuns(r.Result)
+	if v.Releases != nil {
+		failed = failingRuns(v.regraded) // this release can't repeat the stored runs with either engine
+	}
 	v.Interpreted = make([]InterpretedRun, len(failed))
 	free := make(chan struct{}, runtime.GOMAXPROCS(0))
 	var wg sync.WaitGroup

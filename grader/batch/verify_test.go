@@ -92,34 +92,35 @@ func TestTamperedResultsAreFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v := &Verification{}
-	v.compareRecords(lab, cloneRecord(t, r), cloneRecord(t, r))
-	if len(v.Differences) > 0 {
-		t.Fatalf("untouched: %q", v.Differences)
+	compare := func(course *Course, was *Record) *Verification {
+		v := &Verification{}
+		v.compareRecords(lab, course, was, cloneRecord(t, r))
+		return v.conclude()
 	}
-	if !v.ComparedTexts {
-		t.Error("untouched: ComparedTexts = false, want true")
-	}
-	v = &Verification{Other: []string{"another release"}}
-	v.compareRecords(lab, cloneRecord(t, r), cloneRecord(t, r))
-	if v.ComparedTexts {
-		t.Error("another release: ComparedTexts = true, want false")
+	if v := compare(nil, cloneRecord(t, r)); v.Answer != Identical || !v.ComparedTexts {
+		t.Fatalf("untouched: %+v", v)
 	}
 
-	// compareAsOlder compares an altered record that claims to be from another release, which built another module.
-	compareAsOlder := func(alter func(r *Record)) []string {
+	// asOlder returns an altered record that claims to be from another Go release, which built another module.
+	asOlder := func(alter func(r *Record)) *Record {
 		old := cloneRecord(t, r)
-		old.Spec.Grader, old.Result.Grader, old.Result.Module = "v0.12.0", "v0.12.0", strings.Repeat("1", 64)
+		old.Spec.Go, old.Result.Go, old.Result.Module = "go1.26.8", "go1.26.8", strings.Repeat("1", 64)
 		alter(old)
-		v := &Verification{}
-		v.compareRecords(lab, old, cloneRecord(t, r))
-		return v.Differences
+		return old
+	}
+	if v := compare(nil, asOlder(func(*Record) {})); v.Answer != SameGrade || !v.Same || v.ComparedTexts {
+		t.Errorf("an honest record of another release: %+v", v)
 	}
 	// Another release may differ in these fields, none of which can change a grade.
-	harmless := []string{"the module", "the grader", "the Go release", "the lab's hash", "another explanation", "a measured number"}
-	if found := compareAsOlder(func(*Record) {}); found != nil {
-		t.Errorf("an honest record of another release: %q", found)
+	harmless := []string{
+		"the module", "the grader", "the Go release", "the lab's hash", "another explanation", "a measured number",
+		"a trace hash", "the hash of all", "a run's seed", "a run that passed after all", "a run that is left out",
+		"another property",
 	}
+	// These matter only in a course that has caps, enforces advice, or gives the tests other points.
+	harmlessByDefault := append([]string{"a milder kind of failure", "a latent mistake", "another floor", "advice"},
+		harmless...)
+	strict := &Course{Safety: SafetyRules{TotalCap: new(50.0)}, Tests: TestRules{EnforceAdvice: []string{"persistence"}}}
 
 	for _, c := range []struct {
 		name  string
@@ -169,17 +170,30 @@ func TestTamperedResultsAreFound(t *testing.T) {
 			p.Points += p.Tests[0].Points
 		}, "persistence: points: the record says"},
 		{"a test that there is not", func(r *Record) { bad(r).Name = "easy" }, "persistence/easy: it is in the record, but not in the new grading"},
+		{"a part that there is not", func(r *Record) {
+			r.Result.Parts = append(r.Result.Parts, grader.PartResult{Name: "snapshot", Status: grader.Passed, Points: 9})
+		}, "snapshot: points: the record says 9"},
+		{"a part that is excused", func(r *Record) {
+			r.Result.Parts = append(r.Result.Parts, grader.PartResult{Name: "snapshot", Status: grader.Absent})
+		}, "snapshot: absent from the course year"},
 		{"a verdict", func(r *Record) { r.Verdict, r.Result, r.Reason = verdict.NoBuild, nil, i18n.Verbatim("x") }, "verdict: the record says does not build, graded again it is graded"},
 	} {
 		altered := cloneRecord(t, r)
 		c.alter(altered)
-		v := &Verification{}
-		v.compareRecords(lab, altered, cloneRecord(t, r))
-		if !strings.Contains(strings.Join(v.Differences, "\n"), c.want) {
+		if v := compare(nil, altered); v.Same || !strings.Contains(strings.Join(v.Differences, "\n"), c.want) {
 			t.Errorf("%s: %q, expected %q", c.name, v.Differences, c.want)
 		}
-		if found := compareAsOlder(c.alter); (found == nil) != slices.Contains(harmless, c.name) {
-			t.Errorf("%s, in a record of another release: %q", c.name, found)
+
+		if v := compare(nil, asOlder(c.alter)); v.Same != slices.Contains(harmless, c.name) {
+			t.Errorf("%s, in a record of another release: %q", c.name, v.Differences)
+		}
+		if v := compare(new(Course), asOlder(c.alter)); v.Same != slices.Contains(harmlessByDefault, c.name) {
+			t.Errorf("%s, in a record of another release, with the default course: %q", c.name, v.Differences)
+		}
+		if c.name == "a milder kind of failure" || c.name == "advice" {
+			if v := compare(strict, asOlder(c.alter)); v.Answer != AnotherGrade {
+				t.Errorf("%s, in a record of another release, with a strict course: %s", c.name, v.Answer)
+			}
 		}
 	}
 }
@@ -251,7 +265,7 @@ func TestVerifyPartOfAResult(t *testing.T) {
 
 	v := &Verification{}
 	v.compareResult(some, all)
-	if len(v.Differences) > 0 {
+	if len(v.conclude().Differences) > 0 {
 		t.Errorf("Differences = %q, want none", v.Differences)
 	}
 	if want := len(all.Parts[0].Tests) - 1; v.Left != want {
@@ -267,7 +281,7 @@ func TestVerifyPartOfAResult(t *testing.T) {
 	// Verification must notice if the partial result claims the points of all tests.
 	some.Points = all.Points
 	v.compareResult(some, all)
-	if len(v.Differences) != 1 {
+	if len(v.conclude().Differences) != 1 {
 		t.Errorf("%q", v.Differences)
 	}
 }
@@ -285,15 +299,80 @@ func TestVerifyAllowsForACoursesRounding(t *testing.T) {
 		was, _ := new(Course).Apply(lab, is, time.Time{})
 		v := &Verification{lab: lab}
 		v.compareResult(was, is)
-		if len(v.Differences) > 0 {
+		if len(v.conclude().Differences) > 0 {
 			t.Fatalf("%d tests of each part: %q", n, v.Differences)
 		}
 
 		was.Points += 0.001
 		was.Parts[0].Points += 0.001
 		v.compareResult(was, is)
-		if len(v.Differences) != 2 {
+		if len(v.conclude().Differences) != 2 {
 			t.Errorf("%d tests of each part, with altered points: %q", n, v.Differences)
+		}
+	}
+}
+
+// A forger can claim any release. The changed verdict must come first, however many runs precede it.
+func TestVerifyAnswers(t *testing.T) {
+	p := floorProgram(t, "only_harm = True")
+	otherRuns := func(res *grader.Result) { res.Hash, res.Parts[0].Tests[0].Runs[0].Hash = "0", "0" }
+	otherGo := func(res *grader.Result) { res.Go = "go1.26.8" }
+	otherGrader := func(res *grader.Result) { res.Grader = "v0.12.0" }
+	forgePass := func(res *grader.Result) { res.Parts[0].Tests[2].Status = grader.Passed }
+	forgePoints := func(res *grader.Result) { res.Points++ }
+	total := func(more float64) func(*grader.Result) {
+		return func(res *grader.Result) {
+			all := res.Points
+			*res = *res.Only(func(t *grader.TestResult) bool { return t.Name == "a" })
+			res.Total = &grader.Total{Points: all + more}
+		}
+	}
+
+	type edits = []func(*grader.Result)
+	for _, c := range []struct {
+		name  string
+		edits edits
+		want  Answer
+		same  bool
+		first string
+	}{
+		{"untouched", nil, Identical, true, ""},
+		{"another Go", edits{otherGo, otherRuns}, SameGrade, true, ""},
+		{"another grader", edits{otherGrader, otherRuns}, SameGrade, true, ""},
+		{"other runs with the same releases", edits{otherRuns}, SameGrade, false, "p/a, seed 1: trace hash"},
+		{"a forged pass", edits{otherRuns, forgePass}, AnotherGrade, false, "p/c: status"},
+		{"a forged pass and Go", edits{otherGo, otherRuns, forgePass}, AnotherGrade, false, "p/c: status"},
+		{"forged points and grader", edits{otherGrader, otherRuns, forgePoints}, AnotherGrade, false, "points"},
+		{"a total with hidden tests", edits{total(0)}, Identical, true, ""},
+		{"a forged total and Go", edits{otherGo, total(1)}, AnotherGrade, false, "total with the hidden tests"},
+	} {
+		res := mustGrade(t, p, grader.Spec{})
+		for _, edit := range c.edits {
+			edit(res)
+		}
+		v, err := VerifyResult(t.Context(), p, res)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if v.Answer != c.want || v.Same != c.same || !strings.HasPrefix(strings.Join(v.Differences, "\n"), c.first) {
+			t.Errorf("%s: %s, %q; expected %s, first %q", c.name, v.Answer, v.Differences, c.want, c.first)
+		}
+	}
+}
+
+func TestRevisionOfARelease(t *testing.T) {
+	for release, want := range map[string]string{
+		"v0.15.0":                                  "v0.15.0",
+		"v0.0.0-20261201101500-19d720721abc":       "19d720721abc",
+		"v0.15.1-0.20261201101500-19d720721abc":    "19d720721abc",
+		"devel-19d720721abc+0123456789ab":          "19d720721abc",
+		"v0.0.0-20261201101500-19d720721abc+dirty": "",
+		"devel+0123456789ab":                       "",
+		"v0.15.0; rm -r results":                   "",
+		"--orphan":                                 "",
+	} {
+		if got := revisionOf(release); got != want {
+			t.Errorf("revisionOf(%q) = %q, want %q", release, got, want)
 		}
 	}
 }

@@ -375,6 +375,12 @@ export interface Problem {
   advice?: Text;
 }
 
+export interface Total {
+  points: number;
+  max: number;
+  hiddenTests: number;
+}
+
 export interface Measurement {
   name: Text;
   used: number;
@@ -561,6 +567,7 @@ export interface Result {
   status: 'passed' | 'failed' | 'skipped' | 'absent' | 'not graded';
   points: number;
   max: number;
+  total?: Total;
   pointNotes?: Text[];
   parts: PartResult[];
   further?: TestResult[];

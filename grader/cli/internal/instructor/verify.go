@@ -83,20 +83,30 @@ func (c *Commands) VerifyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify RESULT.json [DIR]",
 		Short: c.Tr("Check a result by grading the code again", "重新评分并比较结果"),
-		Long: c.Tr(`Grade the submission behind a result again, with the same seeds and limits, and
-compare every trace hash, status and point.
+		Long: c.Tr(`Grade the submission behind a result again, with the same seeds and limits. There are
+three answers:
+
+  Identical       the same releases of grade and Go repeat every run
+  Same grade      each test has the same verdict and points. With another release,
+                  a seed gives other runs, so these are not compared
+  Another grade   verdicts or points differ
 
 RESULT.json is a stored batch result (results/records/KEY.json), a file saved by the
 website, or the output of grade --json. For the last one, also name the submission's
-folder. The exit code is 0 if everything is the same, and 1 if not.
+folder. The exit code is 1 for another grade, or if the same releases give other runs.
 
 For an appeal, --interpreter also repeats each failing run without compiling it to
 machine code. This shows whether a bug in that compiler caused the failure, and may take
 minutes. The exit code is 4 if nothing differs but some runs could not be repeated.`,
-			`用相同的种子和限制，为某个结果背后的提交重新评分，并比较每个轨迹哈希、状态和分数。
+			`用相同的种子和限制，为某个结果背后的提交重新评分。结论有三种：
+
+  完全相同   相同版本的 grade 和 Go 重现了每一次运行
+  成绩相同   每项测试的结论和分数都相同。版本不同时，同一个种子会产生不同的运行，
+             所以不比较运行
+  成绩不同   测试结论或分数不同
 
 RESULT.json 可以是批次保存的结果（results/records/KEY.json）、网站保存的文件，或 grade --json
-的输出。最后一种还需要给出提交所在的文件夹。全部相同时退出码为 0，否则为 1。
+的输出。最后一种还需要给出提交所在的文件夹。成绩不同，或版本相同而运行不同时，退出码为 1。
 
 处理申诉时，--interpreter 还会把每次失败的运行解释执行一遍，不编译成机器码，以判断失败
 是否由这个编译器的缺陷造成。这可能需要几分钟。如果没有不同之处，但有的运行未能重跑，
@@ -137,27 +147,9 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 			return err
 		}
 	} else {
-		if len(v.Other) > 0 {
-			c.Print("Some settings have changed since then, so a difference may be harmless:\n\n",
-				"评分设置已经改变，所以有不同之处未必有问题：\n\n")
-			printList(c, v.Other)
-		}
-		if v.Same {
-			c.Print("Identical: every trace hash agrees (%s).\n",
-				"完全相同：每个轨迹哈希都一致（%s）。\n", v.Is)
-		} else {
-			c.Print("Different:\n\n", "有不同之处：\n\n")
-			printList(c, v.Differences)
-		}
-		if v.Same && !v.ComparedTexts {
-			c.Print("Explanations and other texts were not compared. That needs a batch's result with the same versions and tests.\n",
-				"没有比较解释等文字。只有批次保存的结果，在版本和测试都相同时，才会比较这些文字。\n")
-		}
-		if v.Left > 0 {
-			c.Print("%d tests are not in the result, so they were not compared.\n",
-				"结果里没有另外 %d 项测试，所以没有比较。\n", v.Left)
-		}
+		c.printVerification(v, c.verifyArguments(args))
 		if interpreter {
+			fmt.Fprintln(c.Stdout)
 			c.printInterpreted(v)
 		}
 	}
@@ -171,17 +163,16 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 	return nil
 }
 
-// printList prints up to 20 indented lines, followed by an empty line.
-func printList(c *Commands, lines []string) {
-	const most = 20
-	for i, l := range lines {
-		if i == most {
-			fmt.Fprintf(c.Stdout, "  ... +%d\n", len(lines)-most)
-			break
-		}
-		fmt.Fprintf(c.Stdout, "  %s\n", session.Printable(l))
+// verifyArguments returns the arguments of this command, quoted for a shell.
+func (c *Commands) verifyArguments(args []string) string {
+	words := []string{"batch", "verify"}
+	for _, arg := range args {
+		words = append(words, shell.Quote(arg))
 	}
-	fmt.Fprintln(c.Stdout)
+	if c.Lab != "" {
+		words = append(words, "--lab", shell.Quote(c.Lab))
+	}
+	return strings.Join(words, " ")
 }
 
 // verifyRecord verifies a result that "grade batch" stored. The parameters `file` and b are the result's path and
@@ -233,7 +224,7 @@ func (c *Commands) verifyRecord(
 	}
 
 	command := []string{self, gradingCommandName}
-	v, err := batch.Verify(ctx, command, r, files, lab, release)
+	v, err := batch.Verify(ctx, command, r, files, lab, results.KnownCourse(), release)
 	if err == nil && interpreter {
 		err = v.Interpret(ctx, command, r, files, lab, release)
 	}
@@ -263,7 +254,8 @@ func (c *Commands) verifyResult(
 		return nil, err
 	}
 
-	reference := original.Program == "core" // the result is for the grader's reference Raft
+	// The reference Raft passes every test, so its result must never stand for a student's code.
+	reference := original.Program == "core" && dir == "" && code == nil
 	src := submission.Source{Dir: dir, OnReference: original.Raft.IsReference(), Private: c.Private}
 	// A result lists extra tests separately (Further) only if the instructor's settings specified the year of the MIT
 	// course. Use the same year again instead of detecting it.
@@ -295,6 +287,10 @@ func (c *Commands) verifyResult(
 	}
 	defer program.Close()
 
+	if reference {
+		c.Note("%s is a result of raftlab's reference Raft, not of a student's code.\n",
+			"%s 是 raftlab 的参考 Raft 的结果，不是学生代码的结果。\n", file)
+	}
 	v, err := batch.VerifyResult(ctx, program, original)
 	if err == nil && interpreter {
 		err = interpretResult(ctx, v, original, src, lab)

@@ -185,13 +185,22 @@ func (c *Commands) hiddenTestsLine(hidden int) string {
 		"停止接受提交之后才显示的测试：%d 项。上面的分数只统计可见的测试。\n", hidden)
 }
 
-// totalLine returns the sentence with the total of res, which includes the hidden tests, as in a batch and the formats.
-func (c *Commands) totalLine(g *grading, res *grader.Result) string {
+// total returns the total of res, which includes the hidden tests, as in a batch and the formats. It returns nil if no
+// test is hidden, or if the grader failed.
+func (g *grading) total(res *grader.Result) *grader.Total {
+	_, hidden := g.visibleResult(res)
+	if hidden == 0 || res.Status == grader.NotGraded {
+		return nil
+	}
 	course := *g.course
 	course.Feedback.Hidden = nil
 	all, _ := course.Apply(g.lab, res, time.Now())
+	return &grader.Total{Points: all.Points, Max: all.Max, HiddenTests: hidden}
+}
+
+func (c *Commands) totalLine(total *grader.Total) string {
 	return c.Tr("With the hidden tests, the total is %g of %g points.", "加上隐藏的测试，总分为 %g 分（满分 %g）。",
-		math.Round(all.Points*100)/100, math.Round(all.Max*100)/100)
+		math.Round(total.Points*100)/100, math.Round(total.Max*100)/100)
 }
 
 // visibleSpec returns g.spec without the tests that the course file hides or drops. It serves the commands that have no

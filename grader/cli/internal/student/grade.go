@@ -129,6 +129,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if err := c.writeOutputs(outs, g, f.show, whole, unlisted); err != nil {
 		return err
 	}
+	res.Total = g.total(whole)
 	if err := c.writeArtifacts(ctx, program, res, g.unlistedBuildError(whole), f); err != nil {
 		return err
 	}

@@ -112,8 +112,8 @@ func (c *Commands) showResult(
 	// A student who interrupts the search still gets the report of the failures.
 	shown, hidden = g.visibleResult(res)
 	end := report.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab}
-	if hidden > 0 && res.Status != grader.NotGraded {
-		end.Remark = c.totalLine(g, res)
+	if total := g.total(res); total != nil {
+		end.Remark = c.totalLine(total)
 	}
 	c.FinalReport(o, end).Result(withElapsed(shown, time.Since(c.Started)))
 	if err != nil {
