@@ -27,8 +27,8 @@ func (s *Store) writeFeedback(g *Grade, sheet *export.Sheet, kept *storedTrace, 
 	b.listFile("students/*/feedback.html")
 	dir := filepath.Join(s.dir, "students", g.ID)
 	return cmp.Or(
-		safewrite.Write(filepath.Join(dir, "feedback.txt"), g.feedbackText(v)),
-		safewrite.Create(filepath.Join(dir, "feedback.html"), writePage))
+		safewrite.WriteDerived(filepath.Join(dir, "feedback.txt"), g.feedbackText(v)),
+		safewrite.CreateDerived(filepath.Join(dir, "feedback.html"), writePage))
 }
 
 // feedbackPath returns the path of the student's page, relative to the results folder.

@@ -116,5 +116,5 @@ func (s *Store) writeInterview(g *Grade, kept *storedTrace, v visibility, b *Gra
 
 	g.interviewPage = name
 	b.listFile("interviews/*.html")
-	return safewrite.Write(file, page.Bytes())
+	return safewrite.WriteDerived(file, page.Bytes())
 }

@@ -64,7 +64,7 @@ type stamps struct {
 }
 
 func (s *Store) writeStamps(all *stamps) error {
-	return safewrite.Write(filepath.Join(s.dir, stampsFile), indentedJSON(all.current))
+	return safewrite.WriteDerived(filepath.Join(s.dir, stampsFile), indentedJSON(all.current))
 }
 
 // A hasher hashes values, and the files of a results folder. The hashes stay the same if that folder moves.

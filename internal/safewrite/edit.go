@@ -16,6 +16,8 @@ type Edit struct {
 	write func(io.Writer) error // writes the new contents; nil removes the file
 	perm  fs.FileMode           // the permissions of a new file, before the umask
 	check func() error          // refuses the edit just before the rename; may be nil
+
+	isDerived bool // the contents needn't reach the disk before the rename; see WriteDerived
 }
 
 // Put returns an edit that creates or replaces a file.

@@ -33,6 +33,23 @@ func Create(name string, write func(io.Writer) error) error {
 	return Writer{}.Apply(Edit{name: name, write: write, perm: 0o666})
 }
 
+// WriteDerived is like Write, but doesn't wait for the disk, so a power failure can leave the file damaged. It is for a
+// file that the next command checks and writes again, such as a report. On macOS, each wait flushes the whole drive,
+// which takes 5 to 20 ms, and a class has thousands of such files.
+func WriteDerived(name string, b []byte) error {
+	if hasContents(name, b) {
+		return nil
+	}
+	e := Put(name, b)
+	e.isDerived = true
+	return Writer{}.Apply(e)
+}
+
+// CreateDerived is like Create, for the same files as WriteDerived.
+func CreateDerived(name string, write func(io.Writer) error) error {
+	return Writer{}.Apply(Edit{name: name, write: write, perm: 0o666, isDerived: true})
+}
+
 // WriteOnce is like Write, but leaves an existing file alone. It is meant for files that are named after the hash of
 // their contents.
 func WriteOnce(name string, b []byte) error {

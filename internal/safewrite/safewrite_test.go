@@ -187,3 +187,17 @@ func TestRetry(t *testing.T) {
 		})
 	}
 }
+
+func TestADerivedFileIsNotFlushed(t *testing.T) {
+	operations := func(isDerived bool) (n int) {
+		e := Put(filepath.Join(t.TempDir(), "report"), []byte("text"))
+		e.isDerived = isDerived
+		if err := (Writer{Fault: func() error { n++; return nil }}).Apply(e); err != nil {
+			t.Fatal(err)
+		}
+		return n
+	}
+	if derived, other := operations(true), operations(false); derived != other-1 {
+		t.Errorf("a derived file takes %d operations and another file %d, expected one fewer", derived, other)
+	}
+}

@@ -101,7 +101,7 @@ func (s *step) writeTemp(write func(io.Writer) error) (string, error) {
 	if s.old != nil {
 		err = s.w.do(func() error { return keepAccess(f, s.old) })
 	}
-	if err == nil {
+	if err == nil && !s.isDerived {
 		err = s.w.do(f.Sync) // the contents must reach the disk before the rename does
 	}
 	return f.Name(), pathError(s.name, cmp.Or(err, f.Close()))
