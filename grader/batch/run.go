@@ -145,7 +145,7 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := b.gradeAll(ctx, todo); err != nil {
 		return nil, err
 	}
-	return b.saveAndSummarize(todo, before)
+	return b.saveAndSummarize(before)
 }
 
 // batchRun is the state of one Run.
@@ -382,9 +382,10 @@ func (b *batchRun) gradeAll(ctx context.Context, todo []*grading) error {
 			keys[i] = g.key
 			byKey[g.key] = g
 		}
-		return b.o.Executor.Grade(ctx, keys,
+		err := b.o.Executor.Grade(ctx, keys,
 			func(key string) (*Job, error) { return b.newJob(byKey[key]) },
 			func(key string, r *Reply) error { return b.storeReply(byKey[key], r) })
+		return cmp.Or(err, b.checkStored(todo))
 	}
 
 	g, running := errgroup.WithContext(ctx)
@@ -402,7 +403,19 @@ func (b *batchRun) gradeAll(ctx context.Context, todo []*grading) error {
 		})
 	}
 	err := g.Wait()
-	return cmp.Or(context.Cause(ctx), err)
+	return cmp.Or(context.Cause(ctx), err, b.checkStored(todo))
+}
+
+// checkStored returns an error unless each of the gradings has a result. Otherwise its students would get an empty cell
+// in the grade book, as if another shard were to grade them.
+func (b *batchRun) checkStored(graded []*grading) error {
+	for _, g := range graded {
+		if b.o.Store.outline(g.key) == nil {
+			return i18n.Errorf("the submission of %s was graded, but %s is missing or damaged. Run the command again",
+				"%s 的提交已经评分，但 %s 丢失或损坏。请再运行一次命令", g.student, b.o.Store.path("records", g.key, ".json"))
+		}
+	}
+	return nil
 }
 
 // newJob returns the Job for a grading.
@@ -473,15 +486,9 @@ func (b *batchRun) notify(t i18n.Text) {
 
 // saveAndSummarize saves the batch, unless it is a preview of a regrade, and returns its summary. `before` has the
 // grades before a regrade, and is nil for other batches.
-func (b *batchRun) saveAndSummarize(graded []*grading, before *pastBook) (*Summary, error) {
+func (b *batchRun) saveAndSummarize(before *pastBook) (*Summary, error) {
 	o := b.o
 	f := b.updated
-	for _, g := range graded {
-		if o.Store.outline(g.key) == nil {
-			return nil, fmt.Errorf("the record of %s is gone from the results folder", g.student)
-		}
-	}
-
 	var changes []Change
 	if before != nil {
 		changes = f.gradeBook(o.Lab).changesSince(before)

@@ -30,6 +30,7 @@ type cache struct {
 	labs    sync.Map // the results of Store.Lab, by hash
 	goFiles sync.Map // the results of Store.hasGoFile for the submissions that this command has read, by hash
 
+	dir     string    // the results folder
 	started time.Time // when the command began to use the Store
 
 	books    memo // see Store.readPastBook
@@ -42,7 +43,7 @@ type cache struct {
 }
 
 func newCache(resultsDir string) *cache {
-	c := &cache{started: time.Now()}
+	c := &cache{dir: resultsDir, started: time.Now()}
 	for name, m := range map[string]*memo{
 		"books": &c.books, "files": &c.files, "outlines": &c.outlines, "uploads": &c.uploads,
 		"programs": &c.programs, "sheets": &c.sheets, "worths": &c.worths,
@@ -155,7 +156,7 @@ func (m *memo) save() error {
 	if err := gob.NewEncoder(&content).Encode(list); err != nil {
 		return err
 	}
-	return safewrite.Write(m.file, append(memoHeader(content.Bytes()), content.Bytes()...))
+	return safewrite.WriteDerived(m.file, append(memoHeader(content.Bytes()), content.Bytes()...))
 }
 
 const memoHeaderSize = 8

@@ -31,10 +31,20 @@ func (s *Store) outline(key string) *Record {
 		return nil
 	}
 	name := s.path("records", key, ".json")
-	hash, err := s.cache.inspect("record", []string{name}, func() (string, error) {
+	readHash := func() (string, error) {
 		data, err := os.ReadFile(name)
 		return ledger.Hash(data), err
-	})
+	}
+	hash, err := s.cache.inspect("record", []string{name}, readHash)
+	if err != nil {
+		return nil
+	}
+	if r := s.outlineOf(key, hash); r != nil {
+		return r
+	}
+
+	// The record is damaged, or its remembered hash is wrong. A memo must never cost a grade, so ask the file.
+	hash, err = readHash()
 	if err != nil {
 		return nil
 	}
@@ -131,6 +141,7 @@ func (s *Store) wholeRecord(outline *Record) (*Record, error) {
 		return nil, i18n.Errorf("%s differs from its summary in %s. Run the command again",
 			"%s 与 %s 里的摘要不一致。请再运行一次命令", s.path("records", outline.Key, ".json"), memoDir)
 	}
+	r.store = s
 	return r, nil
 }
 

@@ -50,6 +50,8 @@ type Record struct {
 	// fileHash is the hash of the file that an outline comes from. Unlike the key, it changes if a regrade gives another
 	// result on this machine.
 	fileHash string
+	// store has the submitted files, from which the feedback quotes. Only Store.wholeRecord sets it.
+	store *Store
 }
 
 // Spec contains all inputs of a grading other than the submission.

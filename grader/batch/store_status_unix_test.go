@@ -72,6 +72,25 @@ func TestInspectReadsOnlyFilesThatMayHaveChanged(t *testing.T) {
 	}
 }
 
+// Hard links have the same status, as two files can after exFAT has numbered its inodes anew.
+func TestInspectTellsFilesWithOneStatusApart(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	ada, bob := filepath.Join(dir, "ada", "feedback.txt"), filepath.Join(dir, "bob", "feedback.txt")
+	writeFile(t, ada, nil)
+	if err := errors.Join(os.Mkdir(filepath.Dir(bob), 0o777), os.Link(ada, bob)); err != nil {
+		t.Fatal(err)
+	}
+
+	c := newCache(dir)
+	c.started = time.Now().Add(time.Minute)
+	for _, name := range []string{ada, bob} {
+		if got, _ := c.inspect("name", []string{name}, func() (string, error) { return name, nil }); got != name {
+			t.Errorf("%s got the memo of %s", name, got)
+		}
+	}
+}
+
 // waitUntilSettled returns once a new command would trust the status of a file.
 func waitUntilSettled(t *testing.T, name string) {
 	t.Helper()
