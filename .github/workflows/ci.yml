@@ -43,3 +43,13 @@ jobs:
         if: runner.os == 'macOS'
       - run: go run ./cmd/install
       - run: grade grader/testdata/correct
+      # The installed command can't use GOROOT's files, and the course sets a time zone. Bob's late days depend on it.
+      - name: Grade the example course
+        shell: bash
+        run: |
+          cp -R docs/instructors/example-course "$RUNNER_TEMP/course"
+          grade batch "$RUNNER_TEMP/course"
+          # The guide shows the expected grades. The file begins with a byte order mark.
+          awk '/^```/ { shown = 0 } shown; $0 == "$ cat results/grades.csv" && !seen++ { shown = 1 }' \
+            docs/instructors/semester.md >"$RUNNER_TEMP/expected.csv"
+          tail -c +4 "$RUNNER_TEMP/course/results/grades.csv" | diff "$RUNNER_TEMP/expected.csv" -

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"time"
+	_ "time/tzdata" // Windows and small containers have no files with the time zones
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/policy"
@@ -51,10 +52,24 @@ func (c *Course) readTime(when any) (time.Time, error) {
 		return t, nil
 	}
 	text := fmt.Sprint(when)
-	if _, local, _ := table.Time(text); local != "" && c.zone != nil {
+	if _, err := time.Parse(time.DateOnly, text); err == nil {
+		// Midnight would make a whole day's work late, and the end of the day would be a guess.
+		example := text + "T23:59:59"
+		if c.zone == nil {
+			example += "-04:00"
+		}
+		return time.Time{}, i18n.Errorf("%s has no time of day. Add one, as in %s", "%s 没有写几点。请补上，例如 %s", text, example)
+	}
+
+	_, local, localErr := table.Time(text)
+	if local != "" && c.zone != nil {
 		return time.ParseInLocation(table.Local, local, c.zone)
 	}
-	return parseTime(text)
+	t, err := parseTime(text)
+	if err != nil && c.zone != nil {
+		return t, cmp.Or(localErr, err) // the zone isn't what is missing
+	}
+	return t, err
 }
 
 // allDeadlines returns the course's deadlines without extensions, the earliest first.
