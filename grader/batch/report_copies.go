@@ -49,7 +49,14 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 		return err
 	}
 
-	groups, undecided := similar.Find(works, c.starter(lab, r.results))
+	starter := c.starter(lab, r.results)
+	identical := similar.FindIdentical(works, starter)
+	if len(identical) > 0 {
+		b.copyNotes = append(b.copyNotes, i18n.Sprintf(
+			"Groups of students who submitted identical files: %d. similar.txt has the names",
+			"提交的文件完全相同的学生：%d 组。姓名见 similar.txt", len(identical)))
+	}
+	groups, undecided := similar.Find(works, starter)
 	if len(groups) > 0 {
 		b.copyNotes = append(b.copyNotes, i18n.Sprintf(
 			"Groups of students with matching code: %d. similar.txt has the names and the lines",
@@ -68,9 +75,18 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 	for _, name := range []string{"similar.txt", "similar.json", "jplag/"} {
 		b.listFile(name)
 	}
+	found := &copies{identical, groups, tutorials, undecided}
 	return cmp.Or(
-		safewrite.Create(textFile, func(w io.Writer) error { return b.writeSimilarText(w, groups, tutorials, undecided) }),
-		safewrite.Create(jsonFile, func(w io.Writer) error { return writeSimilarJSON(w, groups, tutorials) }))
+		safewrite.CreateDerived(textFile, func(w io.Writer) error { return b.writeSimilarText(w, found) }),
+		safewrite.CreateDerived(jsonFile, func(w io.Writer) error { return writeSimilarJSON(w, found) }))
+}
+
+// copies has the contents of similar.txt and similar.json.
+type copies struct {
+	identical []similar.Identical
+	groups    []similar.Similar
+	tutorials []tutorialProgram
+	undecided bool // see similar.Find
 }
 
 // A tutorialProgram is an attempt that follows the guided steps.
@@ -133,32 +149,33 @@ func pairsOf(groups []similar.Similar) (pairs []similar.SimilarPair) {
 	return pairs
 }
 
-func writeSimilarJSON(w io.Writer, groups []similar.Similar, tutorials []tutorialProgram) error {
+func writeSimilarJSON(w io.Writer, found *copies) error {
 	type group struct {
 		Students []string `json:"students"`
 		Pairs    []any    `json:"pairs"`
 	}
 	frames := []group{}
-	for _, g := range groups {
+	for _, g := range found.groups {
 		frames = append(frames, group{g.Students, make([]any, len(g.Pairs))})
 	}
 	frame := map[string]any{"format": RecordFormat, "groups": frames}
-	if len(tutorials) > 0 {
-		frame["tutorial"] = tutorials
+	if len(found.identical) > 0 {
+		frame["identical"] = found.identical
+	}
+	if len(found.tutorials) > 0 {
+		frame["tutorial"] = found.tutorials
 	}
 	// The pairs are nested four levels deep in the JSON.
-	return writeInPieces(w, frame, 4, pairsOf(groups))
+	return writeInPieces(w, frame, 4, pairsOf(found.groups))
 }
 
 // maxShownPassages is the number of passages that similar.txt lists for a pair.
 const maxShownPassages = 20
 
-func (b *GradeBook) writeSimilarText(
-	out io.Writer, groups []similar.Similar, tutorials []tutorialProgram, undecided bool,
-) error {
+func (b *GradeBook) writeSimilarText(out io.Writer, found *copies) error {
 	w := bufio.NewWriter(out)
 	line := func(t i18n.Text) { fmt.Fprintln(w, t.In(cmp.Or(b.folder.course.Feedback.Lang, "en"))) }
-	if len(groups) > 0 {
+	if len(found.groups) > 0 || len(found.identical) > 0 {
 		line(i18n.New(
 			"Keep this file private. A match doesn't show who wrote the code or why it matches, so read both sides and\n"+
 				"talk to the students. Percentages refer to the compared code of the smaller program.",
@@ -167,10 +184,10 @@ func (b *GradeBook) writeSimilarText(
 		line(i18n.New(
 			"If you handed out the matching code, put it into a folder, and set given in the course file to that folder.",
 			"如果雷同的代码是你发给学生的，请把它放进一个文件夹，并在课程文件里把 given 设为该文件夹。"))
-	} else if !undecided {
+	} else if !found.undecided {
 		line(i18n.New("No matching code was found.", "没有发现雷同的代码。"))
 	}
-	if undecided {
+	if found.undecided {
 		line(undecidedNote())
 	}
 
@@ -189,7 +206,11 @@ func (b *GradeBook) writeSimilarText(
 		return strings.Join(all, "; ")
 	}
 
-	for i, group := range groups {
+	for _, same := range found.identical {
+		line(i18n.Sprintf("\nIdentical files: %s\n  submissions/%s.zip", "\n文件完全相同：%s\n  submissions/%s.zip",
+			names(same.Students), same.Submission))
+	}
+	for i, group := range found.groups {
 		line(i18n.Sprintf("\nGroup %d: %s", "\n第 %d 组：%s", i+1, names(group.Students)))
 		for _, p := range group.Pairs {
 			line(i18n.Verbatim("\n").Add(p.Evidence()))
@@ -205,7 +226,7 @@ func (b *GradeBook) writeSimilarText(
 			}
 		}
 	}
-	for _, text := range describeTutorials(tutorials, names) {
+	for _, text := range describeTutorials(found.tutorials, names) {
 		line(text)
 	}
 	return w.Flush()

@@ -74,7 +74,8 @@ func (r *workReader) readAll(grades []*Grade) (works []similar.Work, _ error) {
 			}
 			w := similar.Work{
 				Authors: authorsOf(g.student, a), Submission: a.Submission, Behaviors: behaviors,
-				Code: code, Inherited: make(map[string]*similar.Code),
+				EarnsPoints: record.Result != nil && record.Result.Points > 0,
+				Code:        code, Inherited: make(map[string]*similar.Code),
 			}
 			for _, member := range a.Team {
 				if err := r.inherit(w.Inherited, member, math.MaxInt); err != nil {

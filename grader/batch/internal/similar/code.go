@@ -32,6 +32,8 @@ type Code struct {
 	// TutorialPercent is the share of the program that matches the tutorial.
 	FollowsTutorial bool
 	TutorialPercent int
+	// HasOwnFile means that some file of the program differs from all given files.
+	HasOwnFile bool
 
 	functions []Function
 	lines     []int32  // the source line of each node, for all functions in sequence

@@ -35,6 +35,7 @@ func Read(src submission.Source, given *Given) (*Code, []submission.SourceFile, 
 			return false
 		}
 		files = append(files, f)
+		c.HasOwnFile = c.HasOwnFile || !given.hasFile(f.Data)
 		c.addFile(fset, file)
 		addFunctionNames(functions, file)
 		return true

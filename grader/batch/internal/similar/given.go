@@ -3,6 +3,7 @@ package similar
 import (
 	"go/ast"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -10,17 +11,27 @@ import (
 // Given is the code that students received, which [Read] leaves out. The zero value has no code.
 type Given struct {
 	code         Code
+	files        map[string]bool // the results of withUnixLines
 	tutorial     map[string]bool // the names of the tutorial's functions
 	tutorialCode Code
 }
 
 // Add adds the files to the given code.
 func (g *Given) Add(files []submission.SourceFile) {
+	if g.files == nil {
+		g.files = make(map[string]bool)
+	}
 	for _, f := range files {
+		g.files[withUnixLines(f.Data)] = true
 		g.code.addFile(parseFile(f.Path, f.Data))
 	}
 	g.code.compact()
 }
+
+func (g *Given) hasFile(data []byte) bool { return g.files[withUnixLines(data)] }
+
+// withUnixLines undoes the conversion of line endings that Git makes on Windows.
+func withUnixLines(data []byte) string { return strings.ReplaceAll(string(data), "\r\n", "\n") }
 
 // SetTutorial names the finished program of the guided steps. They dictate each function down to a few lines, so
 // independent answers match each other even where they differ from our solution. In a program that follows the

@@ -11,6 +11,8 @@
 //     copied code doesn't become an idiom by being copied often.
 //   - Code that both programs inherited from a team.
 //
+// [FindIdentical] needs none of these thresholds, and so also finds the copies of a short program.
+//
 // The simulation is deterministic, so copies also send their messages at the same times. But so can independent
 // programs with prescribed timeouts. Equal behavior therefore only supports a match of code.
 package similar
@@ -34,7 +36,10 @@ type Work struct {
 	Submission string   // the hash of the submitted files
 	Code       *Code
 	Behaviors  Behaviors // nil if the code didn't run
-	// Inherited has the code of the teams' attempts that the authors could build on, by a key for the attempt.
+	// EarnsPoints is set if the code passes some test.
+	EarnsPoints bool
+	// Inherited has the code of the teams' attempts that the authors could build on. The key for an attempt begins with
+	// the hash of its files.
 	Inherited map[string]*Code
 }
 
