@@ -40,7 +40,7 @@ type Contents struct {
 	Getenv func(string) string
 }
 
-// IgnoredSettings returns warnings about the settings of the course file that may have no effect in an autograder.
+// IgnoredSettings returns warnings about the settings and extensions that may have no effect in an autograder.
 func (c Contents) IgnoredSettings() (warnings []i18n.Text, err error) {
 	if c.Course == "" {
 		return nil, nil
@@ -51,12 +51,16 @@ func (c Contents) IgnoredSettings() (warnings []i18n.Text, err error) {
 	}
 
 	settings, err := coursefile.Decode(string(data))
+	if err != nil {
+		return nil, err
+	}
 	for _, f := range append(settings.Check(), settings.Gradescope(), settings.GradescopeNames()) {
 		if len(f.Keys) > 0 {
 			warnings = append(warnings, f.Message())
 		}
 	}
-	return warnings, err
+	extensions, err := ignoredExtensions(c.Course)
+	return append(warnings, extensions...), err
 }
 
 var (
@@ -158,6 +162,9 @@ func packCourse(c *Contents, put func(name string, mode fs.FileMode, b []byte) e
 	}
 	course, err := ReadCourse(c.Course)
 	if err != nil {
+		return err
+	}
+	if err := checkFreeDays(c.Course, course); err != nil {
 		return err
 	}
 	if err := put("grade.toml", 0o644, text); err != nil {
