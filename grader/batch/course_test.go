@@ -223,6 +223,7 @@ func TestCellsAreNoFormulas(t *testing.T) {
 	for in, want := range map[string]string{
 		"=cmd|' /C calc'!A0": "'=cmd|' /C calc'!A0", "+1": "'+1", "-1+1": "'-1+1", "@SUM(A1)": "'@SUM(A1)", " =1": "' =1",
 		"\t=1": "' =1", "\r=1": "' =1", "＝1": "'＝1", "plain": "plain", "a\nb": "a b", "\x1b[31m": " [31m", "": "",
+		"O'Brien; =8+8": "O'Brien;' =8+8",
 	} {
 		if got := safeCell(in); got != want {
 			t.Errorf("cell(%q) = %q, expected %q", in, got, want)

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/course/table"
+	"github.com/raftlab/raftlab/grader/internal/course/spreadsheet"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/wording"
 )
@@ -16,7 +16,7 @@ import (
 func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
 // safeCell escapes untrusted text so that a spreadsheet does not evaluate it as a formula.
-func safeCell(s string) string { return table.Safe(s) }
+func safeCell(s string) string { return spreadsheet.Escape(s) }
 
 // round rounds points to four decimals, which removes the floating-point error of adding fractions.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }

@@ -204,6 +204,10 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"lab1/history.json": `{"format": 3}`}, "a newer version"},
 		{files{"roster.csv": "student,dropped\nada,maybe\n"}, `roster.csv: line 2: expected "yes", "no" or nothing`},
 		{files{"lab1/week2/submissions (1).zip": "x", "lab1/week2/bob.zip": "x"}, "lies next to it"},
+		{files{"../results/course.json": `{"cour`}, "course.json is damaged. If"},
+		{files{"lab1/extensions.numbers": ""}, "extensions.numbers is not expected"},
+		{files{"lab1/lindada_812_1_report.pdf": ""}, "report.pdf is not expected"},
+		{files{"lab1/grade.toml": "lab = '../tests'\ndue = 2026-10-01"}, "has no time of day. Add one, as in 2026-10-01T23:59:59"},
 		{files{"../results/batch.json": "{}"}, "is not the results folder of a course"},
 		{files{"../results/course.json": `{"course": "x"}`, "../results/lab2/batch.json": "{}"}, "lab2 is not the results"},
 	} {
@@ -698,4 +702,12 @@ func TestCourseKeepsTheConfirmationsOfAnUngradedStudent(t *testing.T) {
 	c.expectQuestion(c.grade(), "git lfs pull")
 	c.edit(map[string]string{"lab2/week1/bob/a.zip": "DELETE"})
 	c.expectQuestion(c.grade(), "")
+}
+
+func TestCourseIgnoresHandouts(t *testing.T) {
+	c := newTestCourse(t)
+	for _, name := range []string{"syllabus.pdf", "lab1/Handout.PDF", "lab1/figure.png"} {
+		writeFile(t, filepath.Join(c.dir, name), []byte("%PDF"))
+	}
+	c.expectTable(c.gradeIntoOldResults(), "ada,100,100,200,2", "bob,100,90,190,0")
 }

@@ -131,8 +131,8 @@ func Read(fsys fs.FS, name string) (*Download, error) {
 }
 
 // IsClass reports whether an archive contains the submissions of a whole class, and returns their folder. It
-// recognizes a class by a known system's file names, or by finding several submissions. Each inner archive, and each
-// folder with a raft.go, counts as a submission.
+// recognizes a class by a known system's file names, or by finding several submissions. Each inner archive counts as a
+// submission, and so do the folders that countSolutions finds.
 func IsClass(fsys fs.FS) (root string, ok bool) {
 	if d, err := Read(fsys, ""); err == nil && d.Recognised() {
 		return ".", true
@@ -142,20 +142,19 @@ func IsClass(fsys fs.FS) (root string, ok bool) {
 	root = "."
 	for range 2 {
 		entries := visibleEntries(fsys, root)
+		var folders []string
 		n := 0
 		for _, e := range entries {
 			switch {
 			case isCode(e.Name()):
 				return "", false
-			case !e.IsDir():
-				if isArchive(e.Name()) {
-					n++
-				}
-			case hasRaft(fsys, path.Join(root, e.Name())):
+			case e.IsDir():
+				folders = append(folders, path.Join(root, e.Name()))
+			case isArchive(e.Name()):
 				n++
 			}
 		}
-		if n > 1 {
+		if n+countSolutions(fsys, folders) > 1 {
 			return root, true
 		}
 
@@ -167,15 +166,31 @@ func IsClass(fsys fs.FS) (root string, ok bool) {
 	return "", false
 }
 
-func hasRaft(fsys fs.FS, dir string) (found bool) {
-	fs.WalkDir(fsys, dir, func(_ string, e fs.DirEntry, err error) error {
-		if err == nil && e.Name() == "raft.go" {
-			found = true
-			return fs.SkipAll
-		}
-		return nil
-	})
-	return found
+// countSolutions returns how many of the folders look like a student's whole solution: those with a raft.go, and those
+// that have the same file of the same package as another folder, as in ada/kvsrv/server.go and bob/kvsrv/server.go. The
+// packages of one solution, such as kvraft and shardkv, share only the names of their files.
+func countSolutions(fsys fs.FS, folders []string) int {
+	solutions := make(map[string]bool)
+	holders := make(map[string]string) // a folder that has each package/file.go
+	for _, folder := range folders {
+		fs.WalkDir(fsys, folder, func(name string, e fs.DirEntry, err error) error {
+			if err != nil || path.Ext(name) != ".go" || e.Name() == "main.go" {
+				return nil
+			}
+			if e.Name() == "raft.go" {
+				solutions[folder] = true
+			}
+			if dir := path.Dir(name); dir != folder {
+				file := path.Join(path.Base(dir), e.Name())
+				if other := holders[file]; other != "" && other != folder {
+					solutions[folder], solutions[other] = true, true
+				}
+				holders[file] = folder
+			}
+			return nil
+		})
+	}
+	return len(solutions)
 }
 
 // readFolder lists the submissions directly inside dir. The folder's name is passed separately, because dir may be

@@ -87,6 +87,13 @@ func isIgnored(name string, isDir bool) bool {
 		strings.EqualFold(filepath.Ext(name), ".md")
 }
 
+// isHandout reports whether a file is a document or a picture that no student uploaded, such as the lab's handout. Other
+// unknown files may be tables or code in a format that grade can't read, so skipping those could cost points.
+func isHandout(name string) bool {
+	suffixes := []string{".pdf", ".doc", ".docx", ".odt", ".tex", ".html", ".ppt", ".pptx", ".png", ".jpg", ".svg"}
+	return slices.Contains(suffixes, strings.ToLower(filepath.Ext(name))) && !isNamedByLMS(name)
+}
+
 // isTable reports whether a file is one of the instructor's tables. A spreadsheet that a student uploaded is not.
 func isTable(name string) bool {
 	return slices.Contains(TableSuffixes, strings.ToLower(filepath.Ext(name))) && !isNamedByLMS(name)

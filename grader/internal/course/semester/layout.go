@@ -125,7 +125,7 @@ func (c *Course) add(e entry) error {
 		return ErrEmpty(e.path)
 	case e.isDir:
 		return errStray(e.path, i18n.Sprintf("a lab's folder must contain %s", "实验的文件夹里必须有 %s", CourseFile))
-	case e.name == SettingsFile || e.name == VersionsFile:
+	case e.name == SettingsFile || e.name == VersionsFile || isHandout(e.name):
 		return nil
 	case isRoster(e.name) && c.Roster != "":
 		return i18n.Errorf("there are two rosters, %s and %s. Keep one of them",
@@ -158,6 +158,7 @@ func (c *Course) readLab(dir entry) (*Lab, error) {
 			lab.Downloads = append(lab.Downloads, d)
 		case isTable(e.name):
 			lab.Tables = append(lab.Tables, e.path)
+		case isHandout(e.name):
 		case !slices.Contains([]string{CourseFile, LabLockFile, HistoryFile}, e.name):
 			return nil, errStray(e.path, i18n.Sprintf(
 				"a lab's folder contains only %s, tables, and a folder for each download, such as %s",

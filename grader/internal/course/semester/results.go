@@ -107,6 +107,13 @@ func checkEntries(dir string, allowed func(name string) bool) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return errUnreadable(dir, err)
 	}
+	if marker, err := os.ReadFile(filepath.Join(dir, MarkerFile)); err == nil && !json.Valid(marker) {
+		return i18n.Errorf(
+			"%s is damaged. If %s has the results of this course, delete that folder: the course keeps its gradings elsewhere, "+
+				"so the next run writes the same results again. Otherwise name a new folder",
+			"%s 已损坏。如果 %s 是这门课程的结果文件夹，请删除它：课程的评分记录保存在别处，下次运行会重新写出相同的结果。否则请给出一个新文件夹",
+			filepath.Join(dir, MarkerFile), dir)
+	}
 	for _, e := range entries {
 		if !strings.HasPrefix(e.Name(), ".") && !allowed(e.Name()) {
 			return i18n.Errorf(

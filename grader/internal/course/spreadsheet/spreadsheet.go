@@ -24,7 +24,7 @@ func CSV(rows [][]string) []byte {
 				b = append(b, ',')
 			}
 			if !isNumberOrEmpty(cell) {
-				cell = `"` + strings.ReplaceAll(escape(cell), `"`, `""`) + `"`
+				cell = `"` + strings.ReplaceAll(Escape(cell), `"`, `""`) + `"`
 			}
 			b = append(b, cell...)
 		}
@@ -33,9 +33,9 @@ func CSV(rows [][]string) []byte {
 	return b
 }
 
-// escape is like table.Safe, but also escapes a formula after a semicolon, as in "A;=8+8". In many countries, Excel
+// Escape is like table.Safe, but also escapes a formula after a semicolon, as in "A;=8+8". In many countries, Excel
 // splits the lines at semicolons. Our quotes then lie in the middle of its cells, where they protect nothing.
-func escape(text string) string {
+func Escape(text string) string {
 	pieces := strings.Split(table.Safe(text), ";")
 	for i, piece := range pieces {
 		if bare := strings.TrimLeft(piece, `" `); i > 0 && table.Safe(bare) != bare {

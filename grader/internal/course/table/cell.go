@@ -128,17 +128,19 @@ func Time(s string) (t time.Time, local string, err error) {
 		}
 	}
 
-	// The time has no zone. Remove weekdays and convert Chinese notation, and then try all local layouts.
+	// The time has no zone. Remove weekdays and convert Chinese notation, and then try all local layouts. Canvas shows
+	// "Sep 19, 2026 at 9:05am", and leaves out the minutes of a full hour.
 	text = weekday.ReplaceAllString(text, "")
 	text = strings.NewReplacer("上午", "AM ", "下午", "PM ", "年", "-", "月", "-", "日", " ", ",", " ").Replace(text)
 	text = strings.ToUpper(Clean(dateT.ReplaceAllString(text, "$1 $2")))
+	text = strings.Replace(text, " AT ", " ", 1)
 
 	var found []time.Time
 	for _, date := range []string{
 		"2 January 2006", "January 2 2006", "2 Jan 2006", "Jan 2 2006",
 		"2006-1-2", "2006/1/2", "2.1.2006", "2/1/2006", "1/2/2006",
 	} {
-		for _, clock := range []string{"15:04", "15:04:05", "3:04 PM", "3:04:05 PM", "3:04PM", "PM 3:04"} {
+		for _, clock := range []string{"15:04", "15:04:05", "3:04 PM", "3:04:05 PM", "3:04PM", "3PM", "3 PM", "PM 3:04"} {
 			if t, err := time.Parse(date+" "+clock, text); err == nil && (len(found) == 0 || !found[0].Equal(t)) {
 				found = append(found, t)
 			}

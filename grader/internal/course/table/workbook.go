@@ -174,8 +174,10 @@ func dateFormat(f *excelize.File, sheet string, x, y int) (date, clock bool) {
 		return strings.ContainsAny(code, "ydh"), strings.Contains(code, "h")
 	}
 
-	// These ranges are the IDs of Excel's built-in date and time formats, including the East Asian ones.
+	// These ranges are the IDs of Excel's built-in date and time formats, including the East Asian ones. Formats 45
+	// to 47, such as mm:ss.0, show no date, but Excel gives them to a timestamp with fractions of a second.
 	n := style.NumFmt
 	between := func(first, last int) bool { return first <= n && n <= last }
-	return between(14, 22) || between(27, 36) || between(50, 58), between(18, 22)
+	clock = between(18, 22) || between(45, 47)
+	return clock || between(14, 17) || between(27, 36) || between(50, 58), clock
 }
