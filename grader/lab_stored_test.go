@@ -203,3 +203,12 @@ func TestSavedFailureGetsTheBuiltInLabsThatItLacks(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestOneCopiedScriptTakesThePlaceOfTheInstalledOne(t *testing.T) {
+	lab := mustReadLab(t, labFolder("", nameTest, "extends/kv/work.star", "VERSION = 'copied'"))
+	for _, l := range []*Lab{lab, mustReadStoredLab(t, keptFolder(t, lab))} {
+		if got := l.Parts[0].Tests[0].Name; got != "copied" {
+			t.Errorf("got the version %s, want the copied one", got)
+		}
+	}
+}
