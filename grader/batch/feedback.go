@@ -92,7 +92,7 @@ func (g *Grade) explainResult(v visibility) []byte {
 	o.HideTotal = g.Verdict != verdict.Ungraded && (shown.Points != g.Final || shown.Max != g.Max)
 	useNamesOfYear(shown, g.lab, g.record.Spec.Year)
 	if e := g.unlistedBuildError(shown); e != nil {
-		report.New(&b, o).Error(e)
+		report.New(&b, withCodeOf(g.record, o)).Error(e)
 	}
 	report.New(&b, o).Result(shown)
 
@@ -140,7 +140,7 @@ func (g *Grade) explainRejectedAttempt(v visibility) []byte {
 	if e := g.rejectedAttempt.buildError(); e != nil {
 		head := i18n.New("The last attempt could be tested only in part:", "最后一次提交只能运行部分测试：")
 		b := bytes.NewBufferString(head.In(v.lang) + "\n")
-		report.New(b, v.options()).Error(e)
+		report.New(b, withCodeOf(g.rejectedAttempt.record, v.options())).Error(e)
 		return b.Bytes()
 	}
 
@@ -179,7 +179,8 @@ func (g *Grade) explainNoResult(v visibility) []byte {
 					"请只提交装有实验代码的文件夹，可以直接提交，也可以打包成 zip 或 tar.gz。")
 			}
 		}
-		report.New(&b, v.options()).Error(&submission.Error{Kind: kind, Problems: problems, More: g.record.More})
+		o := withCodeOf(g.record, v.options())
+		report.New(&b, o).Error(&submission.Error{Kind: kind, Problems: problems, More: g.record.More})
 		return b.Bytes()
 	}
 	// The grader's own error can name the test and the seed of the run in which it happened.

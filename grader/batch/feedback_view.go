@@ -55,8 +55,22 @@ func (c *Course) studentView(closed bool) visibility {
 }
 
 // forInstructor returns a copy of v that shows all tests and seeds.
-func (v visibility) forInstructor() visibility { return visibility{lang: v.lang, hints: v.hints, showSeeds: true} }
+func (v visibility) forInstructor() visibility {
+	return visibility{lang: v.lang, hints: v.hints, showSeeds: true}
+}
 
 func (v visibility) options() report.Options {
 	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.showSeeds}
+}
+
+// withCodeOf returns options with which a build error quotes the submitted files of r, if they are stored. A failing
+// test must not get these options, because the course may hide its lines.
+func withCodeOf(r *Record, o report.Options) report.Options {
+	if r.store == nil {
+		return o
+	}
+	if files, err := r.store.Submission(r.Submission); err == nil {
+		o.Code = files.FS()
+	}
+	return o
 }

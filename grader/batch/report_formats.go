@@ -38,7 +38,7 @@ func (g *Grade) sheet(title string, v visibility) *export.Sheet {
 		s.Further = report.FurtherAdvice(shown, o)
 		if e := g.unlistedBuildError(shown); e != nil {
 			var b bytes.Buffer
-			report.New(&b, o).Error(e)
+			report.New(&b, withCodeOf(g.record, o)).Error(e)
 			s.Why, s.Where = b.String(), export.Places(e.Problems, v.lang)
 		}
 	case verdict.Ungraded:
@@ -251,7 +251,7 @@ func (s *Store) exportClass(b *GradeBook, v visibility, formats []export.Format,
 		if f == export.JUnit && slices.Contains(formats, f) {
 			b.listFile(name)
 			writeJUnit := func(w io.Writer) error { return export.WriteJUnit(w, title, all) }
-			if err := safewrite.Create(filepath.Join(s.dir, name), writeJUnit); err != nil {
+			if err := safewrite.CreateDerived(filepath.Join(s.dir, name), writeJUnit); err != nil {
 				return err
 			}
 			continue

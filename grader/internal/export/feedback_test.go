@@ -35,7 +35,11 @@ func TestFeedbackPage(t *testing.T) {
 		{"late, with a failure", late},
 		{"a build error, in Chinese", &Sheet{
 			Student: "李明", Lang: "zh", State: Rejected, Verdict: "无法编译", Max: 40,
-			Why: "无法编译\nraft/raft.go:7: undefined: tru\n",
+			Why: "无法编译\nraft/raft.go:7: undefined: tru\n", Secret: true,
+			Tests: []Test{
+				{Part: "election", Name: "a", Max: 10}, {Part: "election", Name: "b", Max: 10},
+				{Part: "snapshot", Name: "c", Max: 20, Hidden: true},
+			},
 		}},
 		{"not graded", &Sheet{Student: "Cy", Lang: "en", State: Ungraded, Verdict: "not graded", Max: 40, Why: "not graded: the disk is full"}},
 		{"excused", &Sheet{Student: "Di", State: Rejected, Excused: true, Max: 40, Why: "nothing to grade"}},

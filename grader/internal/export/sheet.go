@@ -165,7 +165,8 @@ type Test struct {
 	LocalProperty string `json:",omitzero"`
 	Topic         Topic  `json:",omitzero"` // groups the failures of a class
 
-	result *grader.TestResult // nil unless TestOf made the Test
+	result  *grader.TestResult // nil unless TestOf made the Test
+	options report.Options     // those with which TestOf wrote the Story of result
 
 	// TestOf sets the next three fields. They let a report mention a mistake once for all its tests.
 	findings       view.Advice
@@ -367,7 +368,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	x.Message = f.Message.In(o.Lang)
 	x.Cause = report.Reason(f)
 	x.Topic = topicOf(f, o.Lang)
-	x.result = t
+	x.result, x.options = t, o
 	for _, h := range f.Hints {
 		x.Hints = append(x.Hints, h.In(o.Lang))
 	}
