@@ -4,6 +4,7 @@ package acceptance
 // the instructor.
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -27,6 +28,11 @@ func TestInterview(t *testing.T) {
 	if len(first) != recording.Questions ||
 		slices.EqualFunc(first, other, func(a, b recording.Question) bool { return a.Record == b.Record }) {
 		t.Errorf("%+v\n%+v", first, other)
+	}
+
+	namesRoles := func(q recording.Question) bool { return strings.Contains(fmt.Sprint(q), "candidate → leader") }
+	if !slices.ContainsFunc(all, namesRoles) {
+		t.Errorf("no answer has the names of the roles' constants: %+v", all)
 	}
 
 	i := slices.IndexFunc(all, func(q recording.Question) bool { return strings.Contains(q.Ask.En, "refuse to vote") })
