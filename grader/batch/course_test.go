@@ -31,7 +31,7 @@ func TestCourseFile(t *testing.T) {
 		{"edition = \"6.5840-1999\"\n", "x.toml:1: edition: expected one of"},
 		{"[seeds]\nfirst = \"one\"\n", "x.toml:2: "},
 		{"time_zone = 'New York'", "x.toml:1: time_zone: expected a time zone"},
-		{"time_zone = 'UTC'\ndue = 2026-10-01", "x.toml:2: due: expected a time"},
+		{"time_zone = 'UTC'\ndue = 2026-10-01", "x.toml:2: due: 2026-10-01 has no time of day"},
 		{"[deadlines]\nelection = 2026-10-01T12:00:00", "x.toml:2: deadlines.election: expected a time with a time zone"},
 		{"attempts = 'first'", "x.toml:1: attempts: expected one of last, best"},
 		{"folder = '../x'", "x.toml:1: folder: expected a folder inside"},
