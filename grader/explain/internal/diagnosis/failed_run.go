@@ -113,7 +113,7 @@ func (r *FailedRun) hasKind(kinds ...check.Kind) bool {
 
 // hasWrongAnswer reports whether a service returned a wrong value, version or error.
 func (r *FailedRun) hasWrongAnswer() bool {
-	return r.violates(check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead)
+	return check.SubjectOf(r.Violation.Property) == check.AboutResults
 }
 
 // testsRSM reports whether the test calls Submit in package rsm (replicated state machine) directly, without a client

@@ -30,11 +30,11 @@ func (r *replay) isHarmless(f *finding) bool {
 func (r *replay) isLinked(f *finding, symptom Symptom) bool {
 	switch broken := symptom.Property; {
 	case f.rule.isStall():
-		waitsForEntries := broken == check.Agreement || broken == check.Recovery
+		waitsForEntries := check.SubjectOf(broken) == check.AboutReplication
 		return !waitsForEntries || f.delayed == nil || !r.hasCaughtUp(f.delayed)
-	case broken == check.TermMonotonicity, broken == check.DurableTerm:
+	case check.SubjectOf(broken) == check.AboutTerms:
 		return f.server == symptom.Server
-	case broken == check.ElectionSafety:
+	case check.SubjectOf(broken) == check.AboutVotes:
 		// If the trace is cut off, the term of the violation is unknown.
 		return !r.Full && slices.ContainsFunc(r.servers, func(s *server) bool {
 			return (s.id == symptom.Server || symptom.Server < 0) && r.affectsElection(f, s.ledTerm)
