@@ -59,8 +59,10 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 func TestAdviceNamesItsLine(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ program, test, id, place string }{
-		{"bugs/vote-not-saved", "election/reelection", "votes-unsaved", `raft/election.go:\d+, in RequestVote (\(.*?\) )?\d+ │`},
-		{"bugs/append-not-saved", "agreement/basic", "confirms-unsaved-entry", `raft/replication.go:\d+, in AppendEntries (\(.*?\) )?\d+ │`},
+		{"bugs/vote-not-saved", "election/reelection", "votes-unsaved",
+			`raft/election.go:\d+, in RequestVote (\(.*?\) )?\d+ │`},
+		{"bugs/append-not-saved", "agreement/basic", "confirms-unsaved-entry",
+			`raft/replication.go:\d+, in AppendEntries (\(.*?\) )?\d+ │`},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
@@ -74,7 +76,8 @@ func TestAdviceNamesItsLine(t *testing.T) {
 			report.New(&shown, report.Options{}).Result(res)
 			text := strings.Join(strings.Fields(shown.String()), " ")
 			isShown := func(step grader.WrongStep) bool {
-				want := regexp.MustCompile(regexp.QuoteMeta(step.What.En) + ".* " + c.place)
+				heading := strings.TrimSuffix(step.What.En, ".")
+				want := regexp.MustCompile(regexp.QuoteMeta(heading) + ".* " + c.place)
 				return step.Sentence.ID == c.id && want.MatchString(text)
 			}
 			hasStep := func(r grader.RunResult) bool { return slices.ContainsFunc(r.WrongSteps, isShown) }
