@@ -319,17 +319,17 @@ func findFailureAndAdvice(t *testing.T, p *grader.Program, s grader.Spec) (faile
 }
 
 // removedFeatures lists the planted bugs that delete a whole feature, and so look exactly like an unfinished program.
-// Their reports may call the feature unwritten. Each value is a substring of the allowed message.
+// Their reports may call the feature unwritten. Each value is the ID of the allowed sentence.
 var removedFeatures = map[string]string{
-	"bugs/heartbeats-never-sent":          "sends no heartbeats",
-	"bugs/log-not-cut":                    "Snapshot is not written",
-	"bugs-kv/release-does-nothing":        "Release doesn't write",
-	"bugs-kvlock/release-does-nothing":    "Release doesn't write",
-	"bugs-kv/snapshot-never":              "takes no snapshots",
-	"bugs-shardkv/log-never-cut":          "takes no snapshots",
-	"bugs-shardkv/change-left-unfinished": "InitController does nothing",
-	"bugs-shardkv/snapshots-not-restored": "Restore is not written",
-	"bugs-beginner/no-heartbeats":         "sends no heartbeats",
+	"bugs/heartbeats-never-sent":          "no-heartbeats",
+	"bugs/log-not-cut":                    "no-log-compaction",
+	"bugs-kv/release-does-nothing":        "no-release",
+	"bugs-kvlock/release-does-nothing":    "no-release",
+	"bugs-kv/snapshot-never":              "no-service-snapshots",
+	"bugs-shardkv/log-never-cut":          "no-service-snapshots",
+	"bugs-shardkv/change-left-unfinished": "no-controller-recovery",
+	"bugs-shardkv/snapshots-not-restored": "no-restore",
+	"bugs-beginner/no-heartbeats":         "no-heartbeats",
 }
 
 // checkUnwritten checks that the report on finished code doesn't claim that a feature is unwritten. It does nothing if
@@ -340,7 +340,7 @@ func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
 	}
 	said := result.Failure.Cause.What.En
 	allowed, removed := removedFeatures[strings.TrimSuffix(f.name, "-on-reference")]
-	if !removed || !strings.Contains(said, allowed) {
+	if !removed || result.Failure.Cause.Sentence.ID != allowed {
 		t.Errorf("%s/%s: a finished program is told: %s", result.Part, result.Name, said)
 	}
 }

@@ -116,6 +116,8 @@ func TestRunHashIgnoresLineNumbers(t *testing.T) {
 		h := NewRunHash()
 		h.Watch(&sim.Record{Kind: sim.RecLine, Name: line})
 		h.Watch(&sim.Record{Kind: sim.RecBusy, Data: []byte(line)})
+		h.Watch(&sim.Record{Kind: sim.RecRequest, ID: 7, Name: "dump"})
+		h.Watch(&sim.Record{Kind: sim.RecRespond, ID: 7, Data: []byte(line)})
 		h.Watch(&sim.Record{Kind: sim.RecSend, T: sent})
 		return h.String()
 	}
