@@ -101,3 +101,24 @@ func (g importGraph) route(from, to string, visited map[string]bool) []string {
 func isInside(pkg, folders string) bool {
 	return slices.ContainsFunc(strings.Fields(folders), func(f string) bool { return strings.HasPrefix(pkg+"/", f+"/") })
 }
+
+// Other modules can import every package outside an internal folder, so a new one needs a user outside this project or
+// in another of its folders. The kit is exempt, and so are the examples in docs, which are modules of their own.
+func TestPublicPackages(t *testing.T) {
+	want := strings.Fields(`
+		grader grader/batch grader/batch/gradescope grader/batch/queue grader/build grader/cli grader/debug
+		grader/explain grader/explain/recording grader/explain/view grader/report grader/submission grader/vet
+		grader/web labs raft`)
+
+	public := make(map[string]bool)
+	for _, src := range parseSources(t) {
+		pkg := path.Dir(src.name)
+		isProgram := src.Name.Name == "main" || strings.HasSuffix(src.name, "_test.go")
+		if !isProgram && !strings.Contains("/"+pkg+"/", "/internal/") && !isInside(pkg, "labs/kit docs") {
+			public[pkg] = true
+		}
+	}
+	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(public))); diff != "" {
+		t.Errorf("move a new package into an internal folder (-want +got):\n%s", diff)
+	}
+}
