@@ -96,7 +96,7 @@ func (c *commands) root() *cobra.Command {
 
 // releaseNumber names the release that this source is, or will be part of. It tells users which steps of the
 // changelog apply to them. Stored results and CI jobs need the exact build instead, so they use [grader.Version].
-const releaseNumber = "0.15"
+const releaseNumber = "0.16"
 
 func (c *commands) versionCommand() *cobra.Command {
 	return &cobra.Command{
