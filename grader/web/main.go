@@ -248,7 +248,7 @@ func (a *app) prepare(files map[string]string, lab, raft string) error {
 		return err
 	}
 
-	fsys, err := toFS(a.lib.withModules(files))
+	fsys, err := toFS(withTodaysGo(a.lib.withModules(files), a.lib.Go))
 	if err != nil {
 		return err
 	}

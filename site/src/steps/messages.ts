@@ -135,7 +135,7 @@ const en = {
   learnFirst: 'Learn how it works',
   share: 'Share your Raft',
   download: 'Download it',
-  thenRun: 'Unpack the zip, and run this command in its folder. You need Go 1.24 or newer.',
+  thenRun: 'Unpack the zip, and run this command in its folder. You need Go 1.27 or newer.',
   link: 'This link',
   shared: (copied: boolean) =>
     `${copied ? 'is in your clipboard. It ' : ''}contains your code, and runs it in any browser.`,
@@ -271,7 +271,7 @@ const zh: typeof en = {
   learnFirst: '先了解原理',
   share: '分享你的 Raft',
   download: '下载代码',
-  thenRun: '解压 zip，然后在它的文件夹里运行这条命令。需要 Go 1.24 或更新的版本。',
+  thenRun: '解压 zip，然后在它的文件夹里运行这条命令。需要 Go 1.27 或更新的版本。',
   link: '这个链接',
   shared: (copied) => `${copied ? '已复制到剪贴板。它' : ''}带有你的代码，在任何浏览器里都能运行。`,
   tooLong: '你的代码放不进一个链接，请改为下载。',

@@ -2,6 +2,7 @@
 // program, so drafts, backups and share links don't carry it. See the Go package grader/internal/learn/realcluster.
 import type { Files } from '../grader/api.ts';
 import { filterFiles } from './files.ts';
+import { earlierHead } from './goMod.stored.ts';
 import { dirOf, hashText } from './labBorders.ts';
 
 /** The output of grader/internal/learn/realcluster/sitedata. */
@@ -113,7 +114,7 @@ export function withoutCluster(folder: Files, cluster: RealCluster): Files {
   const result = { ...filterFiles(files, (path) => !(path in cluster.program)), ...cluster.stubs };
   for (const [path, { head, section }] of Object.entries(cluster.readmes)) {
     const text = withUnixLines(files[path] ?? '');
-    if (text === head + section) delete result[path];
+    if ([head, earlierHead(head)].some((start) => text === start + section)) delete result[path];
     else if (text.includes(section)) result[path] = text.replace(section, '');
   }
   return result;

@@ -1,6 +1,7 @@
 // Saves a learner's folder as a zip, and opens one. A zip has the program for "go run .", which is loaded only here.
 import { download } from '../base/download.ts';
 import type { Files } from '../grader/api.ts';
+import { withTodaysGo } from '../storage/goMod.stored.ts';
 import { type RealCluster, withCluster, withoutCluster } from '../storage/realCluster.ts';
 import { FolderError, fromZip, toZip } from './folder.ts';
 
@@ -19,7 +20,7 @@ async function loadCluster(): Promise<RealCluster | undefined> {
 export async function saveZip(name: string, files: Files): Promise<boolean> {
   const cluster = await loadCluster();
   const runnable = cluster && withCluster(files, cluster);
-  download(name, toZip(runnable ?? files), 'application/zip');
+  download(name, toZip(withTodaysGo(runnable ?? files)), 'application/zip');
   return runnable !== undefined;
 }
 

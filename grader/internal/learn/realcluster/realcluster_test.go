@@ -86,7 +86,9 @@ func TestAnEarlierProgramIsReplacedOnlyIfUntouched(t *testing.T) {
 		if c.isReplaced {
 			maps.Copy(want, realcluster.Program())
 			for name, readme := range realcluster.Readmes() {
-				want[name] = readme.Head + readme.Section
+				// The beginning stays, because it names the Go version of the folder's own go.mod.
+				head, _, _ := strings.Cut(folder[name], "\n## ")
+				want[name] = head + readme.Section
 			}
 			want["README.md"] += notes
 		}

@@ -75,8 +75,8 @@ func FinaleIn(lang string) Finale {
 
 		RunCommand: "go run .",
 		Unpack: tr("Unpack the zip at the top of your checkout, where it writes %s. It overwrites files with these "+
-			"names, so use a fresh checkout, or commit your work first. It needs Go 1.24 or newer.",
+			"names, so use a fresh checkout, or commit your work first. It needs Go 1.27 or newer.",
 			"请把 zip 解压到课程仓库的根目录，它会写入 %s。同名文件会被覆盖，所以请使用新克隆的仓库，或者先提交你的改动。"+
-				"需要 Go 1.24 或更新的版本。"),
+				"需要 Go 1.27 或更新的版本。"),
 	}
 }
