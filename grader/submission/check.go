@@ -71,7 +71,7 @@ type checker struct {
 	compileErrors problems // syntax errors, missing packages, import cycles and similar mistakes
 	refusals      problems // forbidden code and exceeded limits
 	machineErrors problems // allowed modules that are not installed on this machine
-	tooNew        problems // modules that need a newer Go
+	tooNew        problems // modules and standard packages that need a newer Go
 
 	pkgs     []*pkg            // the loaded packages, starting with layout.main
 	kitPaths map[string]string // import paths of kit packages by name, such as "tester": "6.5840/tester1"

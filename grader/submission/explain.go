@@ -87,6 +87,16 @@ func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 		e = buildFailure(goVersion, otherLines, cause)
 	}
 	e.Edition = &t.Edition
+	return t.excuseLoweredGo(e)
+}
+
+// excuseLoweredGo turns compile errors into an error of the kind Unsupported, if the compiler is older than go.mod
+// demands. The code may well be right.
+func (t *Tree) excuseLoweredGo(e *Error) *Error {
+	if lowered := t.code.layout.loweredGo; lowered != nil && e.Kind == Compile {
+		e.Kind, e.Unrecognized = Unsupported, true
+		e.Problems = slices.Insert(e.Problems, 0, *lowered)
+	}
 	return e
 }
 
@@ -185,7 +195,7 @@ func (t *Tree) addAdvice(p Problem) Problem {
 			"评分器会把包 %s 换成自己的版本。请把你添加的内容放在别的包里。", name)
 	}
 	p.Advice = cmp.Or(t.referenceAdvice(msg), t.code.folder.replacedAdvice(p), p.Advice)
-	if m := needsGo.FindStringSubmatch(msg); m != nil {
+	if m := needsGo.FindStringSubmatch(msg); m != nil && t.code.layout.loweredGo == nil {
 		p.Advice = i18n.Sprintf(
 			"go.mod says go %s. To use this feature, change it to: go 1.%s",
 			"go.mod 里写的是 go %s。要使用这个特性，请改成：go 1.%s", t.GoLine, m[1])

@@ -17,6 +17,7 @@ func TestGoLineOfTheGeneratedModule(t *testing.T) {
 		{"1.25.3", "go1.27.5", "go 1.25\n" + sharedDefaults},
 		{"1.27", "go1.27.5", "go 1.27\n" + sharedDefaults},
 		{"1.27.20", "go1.27.5", "go 1.27\n" + sharedDefaults},
+		{"1.27", "go1.26.3", "go 1.26\n" + sharedDefaults},
 		{"1.28", "go1.28.0", "go 1.28\n"},
 	} {
 		const module = "module example.com/lab\n\n"
@@ -28,6 +29,44 @@ func TestGoLineOfTheGeneratedModule(t *testing.T) {
 		}
 		if diff := cmp.Diff(c.want, strings.TrimPrefix(string(tree.Files["go.mod"]), module)); diff != "" {
 			t.Errorf("go %s with %s (-want +got):\n%s", c.line, c.release, diff)
+		}
+	}
+}
+
+func TestANewerGoIsNotTheStudentsFault(t *testing.T) {
+	for _, c := range []struct {
+		imported, release string
+		want              submission.Kind
+	}{
+		{"uuid", "go1.26.3", submission.Unsupported},
+		{"container/deque", "go1.27.5", submission.Unsupported},
+		{"container/deque", "go1.28.0", submission.Unsupported},
+		{"image/png", "go1.28.0", submission.Refused},
+		{"os/exec", "go1.28.0", submission.Refused},
+		{"crypto/internal/new", "go1.28.0", submission.Refused},
+		{"util", "go1.27.5", submission.Refused},
+	} {
+		_, err := submission.Prepare(submission.Source{
+			Lab: labNamed(t, ""), GoVersion: c.release, Files: labFiles(t, map[string]string{
+				"raft/x.go": `package raft; import _ "` + c.imported + `"`, "util/util.go": "package util",
+			}),
+		})
+		if kind, text := kindOf(t, err); kind != c.want {
+			t.Errorf("%s with %s: expected %s, found %s: %s", c.imported, c.release, c.want, kind, text)
+		}
+	}
+}
+
+func TestAnOlderCompilerCannotBlameTheStudent(t *testing.T) {
+	for line, want := range map[string]submission.Kind{"1.26": submission.Compile, "1.27": submission.Unsupported} {
+		files := labFiles(t, map[string]string{"go.mod": "module example.com/lab\n\ngo " + line + "\n"})
+		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Files: files, GoVersion: "go1.26.3"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e := tree.Explain("go1.26.3", "raft/raft.go:3:1: syntax error: method must have no type parameters\n", nil)
+		if e.Kind != want {
+			t.Errorf("go %s: expected %s, found %s: %v", line, want, e.Kind, e)
 		}
 	}
 }

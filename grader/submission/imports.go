@@ -93,11 +93,24 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 		c.checkStudentImport(p, f, spec, imp)
 	case imp[0] != '.' && !isStandard(imp):
 		c.checkDependencyImport(p, f, spec, imp)
+	case c.noteLaterGo(f, spec, imp):
 	default:
 		c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 			"import %q is not allowed: %v",
 			"不允许 import %q：%v", imp, reason), advice))
 	}
+}
+
+// noteLaterGo reports whether a refused import may be a standard package of a later Go. If so, it records the problem.
+func (c *checker) noteLaterGo(f *file, spec *ast.ImportSpec, imp string) bool {
+	mayBeLater, reason, advice := c.folder.laterGoProblem(imp)
+	// A student who has such a folder has only left out the module's name.
+	isOwn := addedInGo[imp] == 0 && mayBeLater && c.folder.list(path.Join(c.layout.root, imp)) != nil
+	if !mayBeLater || isOwn {
+		return false
+	}
+	c.tooNew.add(f.problem(spec.Path.Pos(), i18n.Sprintf("can't import %q: %v", "无法导入 %q：%v", imp, reason), advice))
+	return true
 }
 
 func isInModule(importPath, module string) bool { return strings.HasPrefix(importPath+"/", module+"/") }

@@ -57,6 +57,7 @@ type layout struct {
 	root         string            // the module's root, as a path in folder.fsys
 	isGopath     bool              // there is no go.mod, and root is the src folder of a GOPATH workspace
 	goLine       string            // the language version, such as "1.22"; also set without a go.mod
+	loweredGo    *Problem          // why the code may not compile, if goLine is lower than go.mod asks for
 	mod          goMod             // zero without a go.mod
 	localModules map[string]string // folders of the repository's other modules, by module path
 	adapter      *adapter          // the lab's package main for this course year
@@ -256,13 +257,19 @@ func (l *layout) useModule(f *folder, root string) error {
 	l.goLine = cmp.Or(m.goLine, "1.16") // the go command assumes this version if there is no go line
 	l.mod = m
 	if needsNewerGo(l.goLine, f.goVersion) {
-		return unsupportedError(Problem{
+		problem := Problem{
 			File: f.displayPath(p), Line: m.line,
 			Reason: i18n.Sprintf("requires Go %s, but %s is installed", "要求 Go %s，但安装的是 %s", m.goLine, f.goVersion),
 			Advice: i18n.Sprintf(
 				"Change the line to \"go 1.%d\", or select that release for the grade command:\n%s",
 				"请把这一行改为 \"go 1.%d\"，或为 grade 命令选用该版本：\n%s", GoMinor(f.goVersion), gorelease.Select("go"+m.goLine)),
-		})
+		}
+		if gorelease.CompareToTested("go"+l.goLine) > 0 {
+			return unsupportedError(problem)
+		}
+		// A course may still be graded with the previous Go, while our skeleton names the tested one. Code that
+		// compiles with both means the same in both, so try it. Nobody knows that of later versions.
+		l.goLine, l.loweredGo = languageVersion(f.goVersion), &problem
 	}
 
 	l.edition.Module = m.module

@@ -3,9 +3,12 @@ package submission
 // This file lists the standard packages, compiler directives and file types that a submission may or may not use.
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 // Allowed reports whether submitted code may import a standard package. If not, it returns the reason and suggests an
@@ -83,13 +86,54 @@ var allowedPackages = wordSet(`
 var addedInGo = map[string]int{"encoding/json/jsontext": 27, "encoding/json/v2": 27, "uuid": 27}
 
 // allowed is like Allowed, but also refuses a package that the installed Go doesn't have yet. Its path may then mean a
-// package of the student's.
+// package of the student's. Otherwise, [folder.laterGoProblem] has the reason.
 func (f *folder) allowed(path string) (ok bool, reason, advice i18n.Text) {
-	if minor := addedInGo[path]; GoMinor(f.goVersion) < minor {
-		return false, i18n.Sprintf("it needs Go 1.%d, but %s is installed", "它需要 Go 1.%d，但安装的是 %s", minor, f.goVersion),
-			i18n.New("Use another package, or grade with a newer Go.", "请使用别的包，或用更新的 Go 评分。")
+	if GoMinor(f.goVersion) < addedInGo[path] {
+		return false, i18n.Text{}, i18n.Text{}
 	}
 	return Allowed(path)
+}
+
+// reviewedPackages holds the standard packages that we refuse on purpose, although refusedPackages lacks them.
+// The last line has those of other platforms and of experiments.
+var reviewedPackages = wordSet(`
+	archive/tar archive/zip crypto/des crypto/dsa crypto/ecdh crypto/ecdsa crypto/ed25519 crypto/elliptic
+	crypto/fips140 crypto/hkdf crypto/hpke crypto/mldsa crypto/mlkem crypto/mlkem/mlkemtest crypto/pbkdf2 crypto/rc4
+	crypto/rsa crypto/tls crypto/x509 crypto/x509/pkix database/sql database/sql/driver debug/buildinfo debug/dwarf
+	debug/elf debug/gosym debug/macho debug/pe debug/plan9obj encoding/asn1 encoding/pem go/ast go/build
+	go/build/constraint go/constant go/doc go/doc/comment go/format go/importer go/parser go/printer go/scanner
+	go/token go/types go/version html html/template image image/color image/color/palette image/draw image/gif
+	image/jpeg image/png mime mime/multipart mime/quotedprintable net/http net/http/cgi net/http/cookiejar
+	net/http/fcgi net/http/httptest net/http/httptrace net/http/httputil net/http/pprof net/mail net/rpc
+	net/rpc/jsonrpc net/smtp net/textproto runtime/coverage testing/cryptotest testing/fstest testing/iotest
+	testing/quick testing/slogtest testing/synctest
+	arena crypto/boring crypto/tls/fipsonly runtime/asan runtime/msan runtime/secret simd simd/archsimd syscall/js
+`)
+
+// standardPath matches the import paths that a release of Go could give to a public package.
+var standardPath = regexp.MustCompile(`^[a-z][a-z0-9]*(/[a-z][a-z0-9]*)*$`)
+
+// laterGoProblem reports whether a package that [folder.allowed] refuses may belong to a later Go than the installed or
+// the tested one. If so, nobody has decided against it, and the code must not lose its points. A misspelled name looks
+// the same.
+func (f *folder) laterGoProblem(path string) (mayBeLater bool, reason, advice i18n.Text) {
+	if minor := addedInGo[path]; minor != 0 {
+		return true, i18n.Sprintf("it needs Go 1.%d, but %s is installed", "它需要 Go 1.%d，但安装的是 %s", minor, f.goVersion),
+			i18n.New("Use another package, or grade with a newer Go.", "请使用别的包，或用更新的 Go 评分。")
+	}
+
+	_, refused := refusedPackages[path]
+	isPrivate := slices.ContainsFunc(strings.Split(path, "/"), func(name string) bool {
+		return name == "internal" || name == "vendor" || name == "cmd"
+	})
+	if refused || reviewedPackages[path] || isPrivate || !standardPath.MatchString(path) {
+		return false, i18n.Text{}, i18n.Text{}
+	}
+	return true, i18n.Sprintf(
+			"Go %s has no such package",
+			"Go %s 没有这个包", languageVersion(gorelease.Tested)), i18n.New(
+			"Check the import path. If the package is from a later Go, use another one, or install a newer grade.",
+			"请检查导入路径。如果这个包来自更新的 Go，请改用别的包，或安装更新的 grade。")
 }
 
 // refusedPackages holds specific explanations for forbidden packages, by import path.

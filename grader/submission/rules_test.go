@@ -21,20 +21,6 @@ func goOutput(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// reviewedPackages holds the standard packages that we refuse on purpose, although refusedPackages lacks them.
-var reviewedPackages = wordSet(`
-	archive/tar archive/zip crypto/des crypto/dsa crypto/ecdh crypto/ecdsa crypto/ed25519 crypto/elliptic
-	crypto/fips140 crypto/hkdf crypto/hpke crypto/mldsa crypto/mlkem crypto/mlkem/mlkemtest crypto/pbkdf2 crypto/rc4
-	crypto/rsa crypto/tls crypto/x509 crypto/x509/pkix database/sql database/sql/driver debug/buildinfo debug/dwarf
-	debug/elf debug/gosym debug/macho debug/pe debug/plan9obj encoding/asn1 encoding/pem go/ast go/build
-	go/build/constraint go/constant go/doc go/doc/comment go/format go/importer go/parser go/printer go/scanner
-	go/token go/types go/version html html/template image image/color image/color/palette image/draw image/gif
-	image/jpeg image/png mime mime/multipart mime/quotedprintable net/http net/http/cgi net/http/cookiejar
-	net/http/fcgi net/http/httptest net/http/httptrace net/http/httputil net/http/pprof net/mail net/rpc
-	net/rpc/jsonrpc net/smtp net/textproto runtime/coverage testing/cryptotest testing/fstest testing/iotest
-	testing/quick testing/slogtest testing/synctest
-`)
-
 // Someone must decide whether servers may use a new standard package. .ci/other-go runs this test with the next Go.
 func TestEveryStandardPackageIsClassified(t *testing.T) {
 	installed := &folder{goVersion: strings.TrimSpace(goOutput(t, "env", "GOVERSION"))}

@@ -12,13 +12,25 @@ import (
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
-// Tested is a release with which every command of grade works.
+// Tested is a release with which every command of grade works. grade prefers any release of its language version.
 const Tested = "go1.27.5"
+
+// Oldest is the oldest version of Go that can compile servers. It serves courses that began with it, so grade uses it
+// only on request.
+const Oldest = "go1.26"
+
+// IsSupported reports whether grade can compile servers with a release, such as "go1.26.8".
+func IsSupported(release string) bool { return version.Compare(Name(release), Oldest) >= 0 }
+
+// CompareToTested returns -1, 0 or +1 if the language version of a release is before, equal to or after that of Tested.
+func CompareToTested(release string) int {
+	return version.Compare(version.Lang(Name(release)), version.Lang(Tested))
+}
 
 var releaseName = regexp.MustCompile(`^[a-z0-9.]*`)
 
 // Name returns the official release that a Go is built from, which is the name that GOTOOLCHAIN and go.dev accept. A
-// distribution's Go may call itself "go1.26.8-X:nodwarf5", or "go1.25.3 X:nodwarf5" before Go 1.26.
+// distribution's Go may call itself "go1.26.8-X:nodwarf5". Stored results may have a space instead of the "-".
 func Name(goVersion string) string { return releaseName.FindString(goVersion) }
 
 // Select returns the shell command that downloads a release, such as "go1.27.3", and makes grade use it. For a language
