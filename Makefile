@@ -107,7 +107,9 @@ STEP_races = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RACES_TEST)$$
 STEP_other-acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip "^(TestVerdicts|$(RENAMED_TEST)|$(RACES_TEST))$$"
 STEP_site-quick = $(SITE_TEST) tests/unit/*.test.ts tests/edge/*.test.ts tests/browser/tour.test.ts
 STEP_site-long = $(SITE_TEST) tests/browser/*.test.ts tests/long/*.test.ts
-STEP_next-go = sh .ci/other-go --short
+# OTHER_GO is the next release, once it has a release candidate. Until then, it is the oldest that grade supports.
+OTHER_GO ?= go1.26.8
+STEP_next-go = sh .ci/other-go --short $(OTHER_GO)
 STEP_wazero = sh .ci/wazero
 STEP_cross = $(MAKE) cross
 SITE_STEPS = $(filter site-%,$(STEPS))
@@ -133,7 +135,7 @@ hostile: ## grade the submissions that attack the grader; ATTACKS=regexp selects
 	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v) -attacks '$(ATTACKS)'
 
 soak: ## search for failures for MINUTES=60: seeds, hunts, mutants, fuzzing, another Go, arm64
-	@GO_TEST='$(GO_TEST)' sh .ci/soak $(or $(MINUTES),60)
+	@GO_TEST='$(GO_TEST)' OTHER_GO='$(OTHER_GO)' sh .ci/soak $(or $(MINUTES),60)
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12

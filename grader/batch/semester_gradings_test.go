@@ -436,3 +436,19 @@ func TestCourseNamesTheReleaseOfADistributionsGo(t *testing.T) {
 		}
 	}
 }
+
+func TestCourseOfARetiredGoKeepsItsGrades(t *testing.T) {
+	c := newTestCourse(t)
+	useGo := func(release string) func(*Options, *semester.Request) {
+		return func(_ *Options, r *semester.Request) { r.GoRelease = release }
+	}
+	c.grade(useGo("go1.25.3 X:nodwarf5"))
+	c.expectTable(c.grade(useGo("go1.27.3")), "ada,100,100,200,2", "bob,100,90,190,0")
+
+	c.edit(map[string]string{"lab1/week1/ada/lab/raft/raft.go": "++++ again"})
+	var messages []string
+	c.grade(useGo("go1.27.3"), told(&messages))
+	if text := strings.Join(messages, "\n"); !strings.Contains(text, "--regrade") || strings.Contains(text, "GOTOOLCHAIN") {
+		t.Errorf("expected a way to go on without go1.25.3, found:\n%s", text)
+	}
+}

@@ -10,9 +10,9 @@
 //
 // # Go releases
 //
-// Students use the Go that they already have, which must be Go 1.24 or newer. The grader's sandbox relies on private
-// symbols of Go's runtime, which a new release could change. So before the first build with a release,
-// Options.SelfTest checks a small test server that was compiled with that release.
+// A build uses an installed Go 1.27, or else a newer one. It uses Go 1.26 only if GOTOOLCHAIN names it. The grader's
+// sandbox relies on private symbols of Go's runtime, which a new release could change. So before the first build with a
+// release, Options.SelfTest checks a small test server that was compiled with that release.
 //
 // # Reproducibility
 //

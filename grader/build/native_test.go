@@ -39,11 +39,6 @@ func TestPatchesFitTheRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	old := &toolchain{version: "go1.24.13"}
-	if err := old.checkDebugSupport(); err == nil || !strings.Contains(err.Error(), "go1.24.13 is too old") {
-		t.Errorf("want the release in the message, got %v", err)
-	}
-
 	tc := &toolchain{cmd: filepath.Join(unknown, "bin", "go"), version: "go1.99"}
 	_, err = tc.writeOverlay(t.TempDir(), all)
 	var e *submission.Error

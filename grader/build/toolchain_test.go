@@ -195,8 +195,7 @@ func TestNoGo(t *testing.T) {
 	}
 }
 
-// The grader uses the Go version that GOTOOLCHAIN names, or else the one in PATH, or else the one in GOROOT. It skips
-// versions that are too old.
+// The grader uses the Go release that GOTOOLCHAIN names, or else the first tested one, or else a newer one.
 func TestWhichGoIsUsed(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the stand-in for go is a shell script")
@@ -215,20 +214,25 @@ func TestWhichGoIsUsed(t *testing.T) {
 		return dir
 	}
 
-	old, usable := root("go1.22.1")+"/bin", root("go1.30.1")+"/bin"
-	t.Setenv("GOROOT", root("go1.31.1"))
+	bin := func(release string) string { return root(release) + "/bin" }
+	retired, oldest, tested, newer := bin("go1.25.1"), bin("go1.26.1"), bin("go1.27.91"), bin("go1.30.1")
+	t.Setenv("GOROOT", root("go1.27.92"))
 	root("go1.32.1")
+	root("go1.26.2")
 
 	for _, c := range []struct{ path, toolchain, want string }{
-		{usable, "auto", "go1.30.1"},
-		{old + ":" + usable, "", "go1.30.1"},
-		{old, "local", "go1.31.1"},
-		{"", "", "go1.31.1"},
-		{usable, "go1.32.1+auto", "go1.32.1"},
-		{usable, "go1.25.0+auto", "go1.30.1"},
-		{usable, "go1.25.0+path", "go1.30.1"},
-		{usable, "path", "go1.30.1"},
-		{usable, "go1.22.1", "go1.30.1"},
+		{tested, "auto", "go1.27.91"},
+		{retired + ":" + oldest + ":" + tested, "", "go1.27.91"},
+		{newer + ":" + tested, "", "go1.27.91"},
+		{oldest, "local", "go1.27.92"},
+		{"", "", "go1.27.92"},
+		{tested, "go1.32.1+auto", "go1.32.1"},
+		{tested + ":" + newer, "go1.29.0+auto", "go1.30.1"},
+		{tested, "go1.26.0+auto", "go1.27.91"},
+		{tested, "go1.26.0+path", "go1.27.91"},
+		{tested, "path", "go1.27.91"},
+		{tested, "go1.26.2", "go1.26.2"},
+		{retired + ":" + tested, "go1.25.1", "go1.27.91"},
 	} {
 		t.Setenv("PATH", c.path)
 		t.Setenv("GOTOOLCHAIN", c.toolchain)
@@ -237,8 +241,28 @@ func TestWhichGoIsUsed(t *testing.T) {
 		}
 	}
 
+	// These lists stand for machines without the tested Go, which the search would find on this one.
+	usable, err := tryGos(t.Context(), &Options{}, []string{oldest + "/go", newer + "/go"}, "")
+	if err != nil || usable[0].version != "go1.30.1" {
+		t.Errorf("with an older and a newer Go: found %v, %v", usable, err)
+	}
+	_, err = tryGos(t.Context(), &Options{}, []string{oldest + "/go"}, "")
+	if kind, text := kindOf(t, err); kind != submission.Toolchain || !strings.Contains(text, "=go1.26.1; go version") {
+		t.Errorf("with only an older Go: %s: %s", kind, text)
+	}
+
+	t.Setenv("GOTOOLCHAIN", "local")
+	for release, want := range map[string]bool{"go1.26.2": true, "go1.26.9": false, "go1.25.1": false} {
+		if got := CanSelect(t.Context(), release); got != want {
+			t.Errorf("CanSelect(%s) = %t", release, got)
+		}
+	}
+
 	t.Setenv("GOTOOLCHAIN", "go1.33.1")
-	_, err := Release(t.Context(), Options{})
+	if CanSelect(t.Context(), "go1.26.2") {
+		t.Error("CanSelect overrides the user's GOTOOLCHAIN")
+	}
+	_, err = Release(t.Context(), Options{})
 	if kind, text := kindOf(t, err); kind != submission.Toolchain || !strings.Contains(text, "=go1.33.1; go version") {
 		t.Errorf("with a release that isn't downloaded: %s: %s", kind, text)
 	}
@@ -250,7 +274,7 @@ func TestOldOrBrokenGo(t *testing.T) {
 	}
 
 	for _, test := range []struct{ script, text string }{
-		{`echo '{"GOVERSION":"go1.23.4","GOROOT":"/nowhere"}'`, "go1.23.4 at "},
+		{`echo '{"GOVERSION":"go1.25.4","GOROOT":"/nowhere"}'`, "go1.25.4 at "},
 		{`echo '{"GOVERSION":"","GOROOT":""}'`, "is too old"},
 		{`echo no toolchain >&2; exit 2`, "no toolchain"},
 		{`echo this is not JSON`, "does not work"},

@@ -60,7 +60,7 @@ func startProcess(out io.Writer, command ...string) (*process, error) {
 	}
 
 	p.cmd = exec.Command(command[0], command[1:]...)
-	// Without asynctimerchan=0, a go.mod with a version before 1.23 would make Go 1.25 and 1.26 use their old
+	// Without asynctimerchan=0, a go.mod with a version before 1.23 would make Go 1.26 use its old
 	// timers, which don't work with virtual time.
 	p.cmd.Env = append(os.Environ(), "RAFTLAB_HOST="+name, "GODEBUG=asynctimerchan=0,asyncpreemptoff=1")
 	p.cmd.Dir = dir

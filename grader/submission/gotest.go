@@ -33,7 +33,7 @@ import (
 // as an upload of only the student's own files does.
 //
 // library imports the standard packages. For a path that is not in the standard library, its error must wrap
-// fs.ErrNotExist. vet, if not nil, returns the findings of "go vet" in the tested package. Its argument `imported`
+// fs.ErrNotExist. vet returns the findings of "go vet" in the tested package. Its argument `imported`
 // holds the checkout's packages that the tested one depends on, each before its importers.
 func GoTestProblems(
 	src Source, library gotypes.Importer, vet func(tested Typed, imported []Typed) []gotypes.Error,
@@ -224,7 +224,7 @@ func (b *testBuild) checkFiles(dir, importPath string, files []*ast.File) *gotyp
 
 	// "go test" vets only the tested package, and only if it compiles.
 	compiles := len(b.found.list) == 0 && len(b.wrongImports.list) == 0
-	if dir == b.tested && compiles && b.vet != nil {
+	if dir == b.tested && compiles {
 		b.report(b.vet(p, b.typed), nil, i18n.Sprintf(
 			"In Go %s, go test runs go vet first and stops at this finding. Older releases may accept the code.",
 			"在 Go %s 中，go test 会先运行 go vet，遇到这个问题就会停止。更早的版本可能不会报错。",

@@ -20,6 +20,7 @@ if [ "$(GOTOOLCHAIN=local go env GOVERSION 2>/dev/null || true)" != "$want" ]; t
 	rm /tmp/go.tar.gz
 	ln -sf /usr/local/go/bin/go /usr/local/bin/go
 fi
+export GOTOOLCHAIN=$want # grade uses an older Go than the tested one only if this variable names it
 if [ -f secret.env ]; then # the course's secret seed
 	set -a
 	. ./secret.env

@@ -57,9 +57,6 @@ func check(src submission.Source, root string) []submission.Problem {
 	}()
 
 	lib := newLibrary(os.DirFS(filepath.Join(root, "src")))
-	if submission.GoMinor(src.GoVersion) < oldestVet {
-		return submission.GoTestProblems(src, lib, nil)
-	}
 	return submission.GoTestProblems(src, lib, func(tested submission.Typed, imported []submission.Typed) []types.Error {
 		return runVet(src.GoVersion, tested, imported)
 	})

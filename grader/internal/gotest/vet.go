@@ -40,10 +40,6 @@ func analyzers(release string) []*analysis.Analyzer {
 	return list
 }
 
-// oldestVet is the oldest Go release, 1.26, whose "go vet" reports everything that our version of the analyzers does.
-// An older release may accept code that they reject. Review this number when you upgrade golang.org/x/tools.
-const oldestVet = 26
-
 // runVet returns the findings in the tested package. It analyzes the imported packages too, but only to learn which of
 // their functions take a format like fmt.Printf.
 func runVet(release string, tested submission.Typed, imported []submission.Typed) []types.Error {
