@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/coursefile"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -33,7 +34,7 @@ type Contents struct {
 	Command string // the path of the grade executable, built for linux/amd64
 	Course  string // the path of the course file, or "" for none
 	Lab     string // a built-in lab's name, or a lab's folder; "" is the Raft lab
-	Go      string // the Go release that the autograder installs, such as "go1.26.0"
+	Go      string // the Go release that the autograder installs, such as "go1.27.5"
 	GoSum   string // the SHA-256 of that release's linux-amd64 archive; "" skips the check
 	// Getenv looks up an environment variable. It is needed if the course file takes the tests' random seed from a
 	// variable (seeds.first_env), to keep the seed secret.
@@ -72,8 +73,11 @@ var (
 func Pack(w io.Writer, c *Contents) error {
 	switch {
 	case !isRelease(c.Go):
-		return i18n.Errorf("--go: expected a Go release such as go1.26.0, found %q",
-			"--go：应为 go1.26.0 这样的 Go 版本，实为 %q", c.Go)
+		return i18n.Errorf("--go: expected a Go release such as go1.27.5, found %q",
+			"--go：应为 go1.27.5 这样的 Go 版本，实为 %q", c.Go)
+	case !gorelease.IsSupported(c.Go):
+		return i18n.Errorf("--go: grade compiles with %s or newer, found %q", "--go：grade 需要 %s 或更新的版本，实为 %q",
+			gorelease.Oldest, c.Go)
 	case !isSum(c.GoSum):
 		return i18n.Errorf("--go-sum: expected a SHA-256 with 64 hex digits, found %q",
 			"--go-sum：应为 64 位十六进制的 SHA-256，实为 %q", c.GoSum)

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -85,5 +86,13 @@ feedback.hidden = ['election/many']
 			t.Errorf("%q: the result has the seed: %v, and the hidden test: %v; expected %v and %v",
 				c.second, seed, test, c.wantSeed, c.wantTest)
 		}
+	}
+}
+
+// Otherwise the instructor would learn it only when Gradescope fails to build the image.
+func TestPackRefusesAGoThatCantCompile(t *testing.T) {
+	var b bytes.Buffer
+	if err := Pack(&b, &Contents{Command: "/bin/sh", Go: "go1.25.3"}); err == nil || !strings.Contains(err.Error(), "or newer") {
+		t.Errorf("got %v, want an error about the release", err)
 	}
 }
