@@ -92,13 +92,14 @@ func sameGrade(a, b string) bool { return withDecimals(a, 2) == withDecimals(b, 
 
 type canvasModel struct {
 	*lmsClass
-	individually bool // Assign Grades to Each Student Individually
+	column       string // the assignment's header
+	individually bool   // Assign Grades to Each Student Individually
 }
 
 // export follows GradebookExporter#csv_data.
 func (c *canvasModel) export() [][]string {
 	rows := [][]string{
-		{"Student", "ID", "SIS User ID", "SIS Login ID", "Section", "Essay (70)", "Raft (77)", "Current Score"},
+		{"Student", "ID", "SIS User ID", "SIS Login ID", "Section", "Essay (70)", c.column, "Current Score"},
 		{"    Points Possible", "", "", "", "", "10.00", withDecimals(fmt.Sprint(lmsMax), 2), "(read only)"},
 	}
 	for _, u := range c.users {

@@ -1,0 +1,441 @@
+package batch
+
+// This file plays one lab of TestUploadRounds: what students and teachers do in it, and which grades are right.
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"maps"
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A labPlay is one lab of an uploadPlay, with its assignment in the LMS.
+type labPlay struct {
+	*lmsClass
+	*uploadPlay
+	lms      lmsModel
+	number   int // the lab begins in this round
+	previous *labPlay
+
+	appeals    map[*lmsUser]int    // the points in the course file
+	extensions map[*lmsUser]int    // in days
+	edits      map[*lmsUser]string // the grades that a teacher has typed
+	comments   map[*lmsUser]string // the comments that a teacher has written
+	automatic  map[*lmsUser]bool   // Canvas has given a 0 for missing work
+	best       map[*lmsUser]float64
+
+	// The instructor's mistakes, which last until a round corrects them.
+	wrongHeader bool     // the column of the extensions has a name that grade doesn't know
+	misspelled  *lmsUser // in the table of extensions
+	untimed     *lmsUser // missing from the table of times
+}
+
+func (p *labPlay) name() string { return fmt.Sprint("lab", p.number) }
+
+func (p *labPlay) results() string { return filepath.Join(p.dir, "results", p.name()) }
+
+func (p *labPlay) hasMistake() bool { return p.wrongHeader || p.misspelled != nil }
+
+func (p *labPlay) anyUser() *lmsUser { return p.users[p.random.IntN(len(p.users))] }
+
+// playChanges makes everything happen that precedes a round's grading.
+func (p *labPlay) playChanges() {
+	p.Log(p.name())
+	if p.round == p.number {
+		p.submitFirst()
+	}
+	if p.random.IntN(2) == 0 {
+		p.correctMistakes()
+	}
+	for range p.random.IntN(4) {
+		p.change()
+	}
+}
+
+// uploadAndCheck uploads the lab's files, and checks the LMS. hasFetched tells whether this round has a new export.
+func (p *labPlay) uploadAndCheck(hasFetched bool) {
+	data, _ := os.ReadFile(filepath.Join(p.results(), "unresolved.txt")) // it is missing if no question is open
+	questions := string(data)
+	p.Logf("questions in %s:\n%s", p.name(), questions)
+
+	// An assistant edits a grade while the batch runs. Nothing else has changed for this student's group.
+	var raced []*lmsUser
+	u := p.anyUser()
+	isPending := func(x *lmsUser) bool { return !sameGrade(x.grade, p.rightGrade(x)) || x.ungraded }
+	if hasFetched && p.ordinary && !isPending(u) && !p.isExcused(u) {
+		p.edit(u, "41")
+		raced = p.groupOf(u)
+	}
+
+	before := make(map[*lmsUser]lmsUser)
+	for _, u := range p.users {
+		before[u] = *u
+	}
+	p.upload()
+	ids := p.studentIDs()
+	expectsNoQuestion := p.ordinary && !slices.ContainsFunc(p.labs, (*labPlay).hasMistake)
+	isNamed := func(u *lmsUser) bool {
+		return regexp.MustCompile(`(?i)` + u.last + `|\b` + regexp.QuoteMeta(cmp.Or(ids[u], u.last)) + `\b`).MatchString(questions)
+	}
+	for _, u := range p.users {
+		newReports := u.reports[len(before[u].reports):]
+		p.checkWithoutExcuse(u, newReports)
+		if !isNamed(u) || u.grade != before[u].grade {
+			p.checkGrade(u)
+		}
+		// A group shares its report, so a question about any member covers it.
+		if (!slices.ContainsFunc(p.groupOf(u), isNamed) || len(newReports) > 0) && !slices.Contains(raced, u) {
+			p.checkReport(u, len(newReports) > 0)
+		}
+		if expectsNoQuestion && isNamed(u) && !p.mayAsk[u.id] {
+			p.Errorf("question: %s is named without a cause", u.name())
+		}
+	}
+	if expectsNoQuestion && questions != "" && len(p.mayAsk) == 0 {
+		p.Error("question: an ordinary class gets one")
+	}
+}
+
+func (p *labPlay) correctMistakes() {
+	p.Log("the tables are corrected")
+	p.mustFetch = p.mustFetch || p.untimed != nil
+	p.wrongHeader, p.misspelled, p.untimed = false, nil, nil
+}
+
+// submitFirst lets most students submit. Canvas's policy for missing work may give 0 to the others.
+func (p *labPlay) submitFirst() {
+	for i, u := range p.users {
+		if i == 0 || p.random.IntN(3) > 0 {
+			p.submit(u)
+		}
+	}
+	if p.system == "canvas" && p.random.IntN(3) == 0 {
+		for _, u := range p.users {
+			if u.work == nil {
+				u.grade, p.mayAsk[u.id] = "0", true
+				p.automatic[u] = true
+			}
+		}
+	}
+}
+
+// submit adds a submission that is newer than all others. Only those of the lab's first round can be on time.
+func (p *labPlay) submit(u *lmsUser) {
+	last := &lmsWork{id: 9000 + 100*p.number, at: p.due.Add(-2 * time.Hour)}
+	for _, x := range p.users {
+		if x.work != nil && x.work.id > last.id {
+			last = x.work
+		}
+	}
+	w := &lmsWork{id: last.id + 1, at: last.at.Add(time.Minute)}
+	if w.at.Before(p.due) && (p.round > p.number || p.random.IntN(5) == 0) {
+		w.at = p.due.Add(3 * time.Hour)
+	} else if w.at.After(p.due) {
+		w.at = w.at.Add(time.Duration(p.random.IntN(2)) * 8 * time.Hour)
+	}
+	passed := 1 + p.random.IntN(4)
+	w.code = fmt.Sprint(strings.Repeat("+", passed), strings.Repeat("-", 4-passed), w.id)
+
+	for _, mate := range p.groupOf(u) {
+		mate.work, mate.reopened = w, false
+	}
+	p.mustFetch = true
+	p.Logf("%s submits %s at %v", u.name(), w.code, w.at)
+}
+
+// change makes something happen between two uploads.
+func (p *labPlay) change() {
+	u := p.anyUser()
+	switch p.random.IntN(11) {
+	case 0, 1:
+		p.submit(u)
+	case 2, 3:
+		p.appeals[u] = []int{0, 60, 76}[p.random.IntN(3)]
+		p.Logf("%s gets %d points", u.name(), p.appeals[u])
+	case 4, 5:
+		clear(p.appeals)
+		p.Log("the appeals are withdrawn")
+	case 6:
+		if p.system == "canvas" && p.random.IntN(2) == 0 {
+			p.edit(u, "EX")
+		} else if !u.ungraded {
+			p.edit(u, "41")
+		}
+	case 7:
+		if m, ok := p.lms.(*moodleModel); ok {
+			u.comment, u.modified = `See <a href="notes">my notes</a>`, m.now
+			p.comments[u] = u.comment
+			p.Logf("%s gets a comment", u.name())
+		}
+	case 8, 9:
+		p.extend(u)
+	case 10:
+		if p.system == "canvas" && p.round > p.number && p.untimed == nil {
+			p.submit(u)
+			p.untimed, p.mayAsk[u.id] = u, true
+			p.Logf("%s has no time", u.name())
+		}
+	}
+}
+
+// extend grants an extension that ends soon, or one that outlasts all rounds. The instructor may enter it wrongly.
+func (p *labPlay) extend(u *lmsUser) {
+	p.extensions[u] = max(p.extensions[u], []int{3, 30}[p.random.IntN(2)])
+	p.Logf("%s gets %d more days", u.name(), p.extensions[u])
+	if u.work == nil && p.round > p.number {
+		p.mayAsk[u.id] = true // the LMS may have our 0
+	}
+	switch p.random.IntN(6) {
+	case 0:
+		p.wrongHeader = true
+	case 1:
+		p.misspelled = u
+	}
+}
+
+// writeExtensions writes the table of extensions, and returns its path.
+func (p *labPlay) writeExtensions() string {
+	rows := [][]string{{"name", "extended until"}}
+	if p.wrongHeader {
+		rows[0][1] = "new due date"
+	}
+	for _, u := range p.users {
+		name := u.name()
+		if u == p.misspelled {
+			name = "Zed Zorn"
+		}
+		if days := p.extensions[u]; days > 0 {
+			rows = append(rows, []string{name, p.due.AddDate(0, 0, days).Format(time.RFC3339)})
+		}
+	}
+	p.Logf("extensions: %q", rows)
+	return p.write(p.name()+"/extensions.csv", csvOf(rows))
+}
+
+// edit types a grade into the LMS that no upload has.
+func (p *labPlay) edit(u *lmsUser, grade string) {
+	p.lms.setGrade(u, grade)
+	for _, mate := range p.groupOf(u) {
+		if mate.grade == grade {
+			p.edits[mate] = grade
+		}
+	}
+	p.mustFetch = true
+	p.Logf("%s gets %s by hand", u.name(), grade)
+}
+
+// fetch saves a new download, with its worksheet or its times.
+func (p *labPlay) fetch() {
+	week := fmt.Sprintf("%s/week%d/", p.name(), p.round)
+	var files []member
+	download := p.lms.download()
+	for _, name := range slices.Sorted(maps.Keys(download)) {
+		files = append(files, member{name, string(submissionZip(p.T, download[name].code)), 0})
+	}
+	if files != nil {
+		p.inputs = append(p.inputs, p.write(week+"submissions.zip", zipped(p.T, files...)))
+	}
+	if p.system == "moodle" {
+		p.inputs = append(p.inputs, p.write(week+"worksheet.csv", csvOf(p.lms.export())))
+		return
+	}
+
+	times := [][]string{{"canvas_user_id", "submitted"}}
+	for _, u := range p.users {
+		if u.work != nil && (p.untimed == nil || u.work != p.untimed.work) {
+			times = append(times, []string{strconv.Itoa(u.id), u.work.at.Format(time.RFC3339)})
+		}
+	}
+	p.inputs = append(p.inputs, p.write(week+"times.csv", csvOf(times)))
+	if p.users[0].group != "" {
+		p.inputs = append(p.inputs, filepath.Join(p.dir, "roster.csv"))
+	}
+}
+
+// writeSettings writes the course file and the extensions.
+func (p *labPlay) writeSettings() {
+	settings := fmt.Sprintf("lab = '../tests'\nassignment = 'Lab %d'\ntime_zone = %q\ndue = %sT23:59:59\n",
+		p.number, p.zone, p.due.Format(time.DateOnly))
+	settings += fmt.Sprintf("late = {per_day = 10, free_days = %d}\n", p.freeDays)
+	for _, u := range p.users {
+		if points, ok := p.appeals[u]; ok {
+			settings += fmt.Sprintf("students.%q = {points = %d, reason = 'appeal'}\n", u.name(), points)
+		}
+		// A mistake in the extensions lowers a grade for a while, or leaves a wrong 0.
+		if p.points(u) < p.best[u] || (p.extensions[u] > 0 && (p.wrongHeader || u == p.misspelled)) {
+			p.mayAsk[u.id] = true
+		}
+		p.best[u] = max(p.best[u], p.points(u))
+	}
+	p.inputs = append(p.inputs, p.write(p.name()+"/grade.toml", []byte(settings)))
+	if len(p.extensions) > 0 {
+		p.inputs = append(p.inputs, p.writeExtensions())
+	}
+}
+
+// studentIDs returns the names in the first column of grades.csv. Some are numbers, or come from a group's file.
+func (p *labPlay) studentIDs() map[*lmsUser]string {
+	data, err := os.ReadFile(filepath.Join(p.results(), "grades.csv"))
+	if err != nil {
+		p.Fatal(err)
+	}
+	rows, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(data, []byte("\ufeff")))).ReadAll()
+	if err != nil {
+		p.Fatal(err)
+	}
+
+	ids := make(map[*lmsUser]string)
+	for _, u := range p.users {
+		if i := slices.IndexFunc(rows, func(row []string) bool { return strings.Contains(row[1], u.last) }); i >= 0 {
+			ids[u] = rows[i][0]
+		}
+	}
+	return ids
+}
+
+// upload imports the grades, and then the feedback.
+func (p *labPlay) upload() {
+	results := p.results()
+	if data, err := os.ReadFile(filepath.Join(results, "grades-"+p.system+".csv")); err == nil {
+		p.Logf("upload:\n%.1000s", data)
+		rows, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
+		if err != nil {
+			p.Fatal(err)
+		}
+		p.lms.importGrades(rows)
+	}
+	if data, err := os.ReadFile(filepath.Join(results, "feedback-"+p.system+".zip")); err == nil {
+		p.lms.importFeedback(unzipped(p.T, data))
+	}
+}
+
+func (p *labPlay) isExcused(u *lmsUser) bool { return p.edits[u] == "EX" }
+
+// freeDaysOf returns the free late days with which a student starts the lab.
+func (p *labPlay) freeDaysOf(u *lmsUser) int {
+	earlier := p.previous
+	if earlier == nil {
+		return p.freeDays
+	}
+	u = earlier.user(strconv.Itoa(u.id))
+	left := earlier.freeDaysOf(u)
+	if u.work == nil || earlier.isExcused(u) {
+		return left
+	}
+	lateDays := max(0, math.Ceil(u.work.at.Sub(earlier.deadline(u)).Hours()/24))
+	return max(0, left-int(lateDays))
+}
+
+// lastFreeMoment returns the time until which a student's group can submit without a penalty.
+func (p *labPlay) lastFreeMoment(u *lmsUser) time.Time {
+	return p.deadline(u).AddDate(0, 0, p.freeDaysOf(u))
+}
+
+// deadline returns the deadline of a student's group, with its extensions.
+func (p *labPlay) deadline(u *lmsUser) time.Time {
+	days := 0
+	for _, mate := range p.groupOf(u) {
+		days = max(days, p.extensions[mate])
+	}
+	return p.due.AddDate(0, 0, days)
+}
+
+// teamPoints returns the points of a student's last submission, out of 100.
+func (p *labPlay) teamPoints(u *lmsUser) float64 {
+	if u.work == nil {
+		return 0
+	}
+	lateDays := max(0, math.Ceil(u.work.at.Sub(p.lastFreeMoment(u)).Hours()/24))
+	return (25 - 2.5*lateDays) * float64(strings.Count(u.work.code, "+"))
+}
+
+// points returns the student's points according to the course's rules, out of 100.
+func (p *labPlay) points(u *lmsUser) float64 {
+	if points, ok := p.appeals[u]; ok {
+		return float64(points)
+	}
+	return p.teamPoints(u)
+}
+
+func (p *labPlay) rightGrade(u *lmsUser) string {
+	if _, hasAppeal := p.appeals[u]; u.work == nil && !hasAppeal && p.now.Before(p.lastFreeMoment(u)) {
+		if p.automatic[u] && u.grade == "0" {
+			return "0" // Canvas's policy has decided that
+		}
+		return p.edits[u]
+	}
+	return cmp.Or(p.edits[u], formatNumber(p.points(u)*lmsMax/100))
+}
+
+func (p *labPlay) checkGrade(u *lmsUser) {
+	if !sameGrade(u.grade, p.rightGrade(u)) {
+		p.Errorf("grade: %s has %q in %s, expected %s", u.name(), u.grade, p.name(), p.rightGrade(u))
+	}
+}
+
+// checkWithoutExcuse checks what no question can excuse.
+func (p *labPlay) checkWithoutExcuse(u *lmsUser, newReports []string) {
+	// In Canvas, a row for one member replaces the grade of a whole group, about which grade can only ask.
+	if want := p.edits[u]; want != "" && u.group == "" && u.grade != want {
+		p.Errorf("edit: %s has %q in %s, expected the teacher's %s", u.name(), u.grade, p.name(), want)
+	}
+	if want := p.comments[u]; want != "" && u.comment != want {
+		p.Errorf("comment: %s has %q, expected the teacher's", u.name(), u.comment)
+	}
+	for _, report := range newReports {
+		if owner := p.ownerOf(report); owner != nil && owner != u {
+			p.Errorf("privacy: %s receives the report of %s", u.name(), owner.name())
+		}
+	}
+}
+
+// ownerOf returns the student whose name is the title of a report, or nil for a team's report.
+func (p *labPlay) ownerOf(report string) *lmsUser {
+	title, _, _ := strings.Cut(report, "\n")
+	for _, u := range p.users {
+		if title == u.name() || title == u.last+", "+u.first {
+			return u
+		}
+	}
+	return nil
+}
+
+var reportedPoints = regexp.MustCompile(`([\d.]+) of 100 points`)
+
+// checkReport checks that the student's newest report explains the grade. isNew tells whether it came in this round.
+func (p *labPlay) checkReport(u *lmsUser, isNew bool) {
+	if len(u.reports) == 0 {
+		if u.work != nil && p.edits[u] == "" {
+			p.Errorf("report: %s has none", u.name())
+		}
+		return
+	}
+	report := u.reports[len(u.reports)-1]
+	isPersonal := p.ownerOf(report) != nil
+	if p.edits[u] != "" {
+		if isNew && isPersonal {
+			p.Errorf("report: %s gets one, although the grade %s stays", u.name(), u.grade)
+		}
+		return
+	}
+
+	want := p.teamPoints(u)
+	if isPersonal {
+		want = p.points(u)
+	}
+	if got := reportedPoints.FindStringSubmatch(report); got == nil || got[1] != formatNumber(want) {
+		p.Errorf("report: %s has %.60q, expected %g points", u.name(), report, want)
+	}
+	if got := reportedPoints.FindStringSubmatch(u.comment); got != nil && got[1] != formatNumber(p.points(u)) {
+		p.Errorf("report: the comment of %s has %s, expected %g", u.name(), got[0], p.points(u))
+	}
+}
