@@ -100,6 +100,7 @@ type Course struct {
 	deadlines   map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
 	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
 	ofSemester  bool                 // the file belongs to a course folder
+	labFolder   string               // the name of the lab's folder while a course is graded, such as "lab3"
 	stored      *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
 	givenFiles  *intake.Files        // the results folder's copy of the code that students started from, or nil
 }

@@ -29,6 +29,7 @@ type StudentRules struct {
 	Points    *float64       `toml:"points"`    // replaces the final points
 	Reason    string         `toml:"reason"`    // required; students never see it
 	Adjust    float64        `toml:"adjust"`    // is added to the final points
+	Excused   bool           `toml:"excused"`   // the student needn't do the lab
 	Deadlines map[string]any `toml:"deadlines"` // extended deadlines, by part of the lab
 	Attempt   string         `toml:"attempt"`   // the ID of the submission that counts for all parts
 
@@ -85,6 +86,9 @@ func (c *Course) readExceptions() error {
 			return &CourseError{Key: key, Msg: i18n.New("the extension ends before the first deadline", "延期的时间早于第一个截止时间")}
 		case s.Adjust != 0 && s.Points != nil:
 			return &CourseError{Key: key, Msg: i18n.New("set either points or adjust, not both", "points 和 adjust 只能设置一个")}
+		case s.Excused && (s.Adjust != 0 || s.Points != nil):
+			return &CourseError{Key: key, Msg: i18n.New(
+				"an excused student has no points, so delete points and adjust", "免修的学生没有分数，请删除 points 和 adjust")}
 		case isOutOfRange(&s.Adjust, -1e6, 1e6):
 			return &CourseError{Key: key, Msg: i18n.Sprintf("points can't be %g", "分值不能是 %g", s.Adjust)}
 		case s.Attempt != "" && len(s.Attempt) < 8:

@@ -103,13 +103,13 @@ func TestGradeBookOfEarlierBatch(t *testing.T) {
 
 	gradeClass(t, &Course{}, out, subs, book)
 	got := gradeClass(t, &Course{}, out, again)
-	want := `lichen: Li, Chen, nothing to grade, 0 points
+	want := `lichen: Li, Chen, excused
 smithbob: Smith, Bob, graded, 100 points
 note: There is no new export of the grade book of Canvas, so the upload can overwrite grades that were entered there since an earlier batch. If there are any, export the grade book again
 note: Canvas gives 50 points for this assignment, so the grades are scaled from 100 points
 
 grades-canvas.csv, Raft lab (77)
-lichen: kept, "EX" -> "0"
+lichen: unchanged, "EX" -> "EX"
 smithbob: new, "" -> "50"
 Student,ID,Section,Raft lab (77)
 Points Possible,,,50

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -59,7 +60,9 @@ func (g *Grade) feedbackText(v visibility) []byte {
 	g = g.onlyDueParts()
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s\n", g.displayName())
-	if g.Verdict != verdict.Ungraded {
+	if g.Excused {
+		b.WriteString(export.ExcusedNotice().In(v.lang) + "\n")
+	} else if g.Verdict != verdict.Ungraded {
 		b.WriteString(i18n.Sprintf("%s of %s points", "%s 分（满分 %s）", twoDecimals(g.Final), twoDecimals(g.Max)).In(v.lang))
 		if g.deductedDays > 0 {
 			b.WriteString("  (" + export.LateDeduction(g.Points, g.deductedDays).In(v.lang) + ")")
@@ -68,6 +71,9 @@ func (g *Grade) feedbackText(v visibility) []byte {
 	}
 	for _, line := range g.otherSteps() {
 		b.WriteString(line.In(v.lang) + "\n")
+	}
+	if scaled := g.scaledPoints(); !scaled.IsZero() {
+		b.WriteString(scaled.In(v.lang) + "\n")
 	}
 	b.WriteByte('\n')
 
@@ -82,6 +88,18 @@ func (g *Grade) feedbackText(v visibility) []byte {
 	return b.Bytes()
 }
 
+// scaledPoints converts the grade to the assignment's maximum in the LMS, where the student sees it next to the
+// feedback. It returns the zero value if the maximum is the same.
+func (g *Grade) scaledPoints() i18n.Text {
+	scale := g.lmsScale
+	if scale.Max == 0 || g.Excused || g.Verdict == verdict.Ungraded {
+		return i18n.Text{}
+	}
+	points := lms.Points{Points: g.Final, Max: g.Max}.ScaledTo(scale.Max)
+	return i18n.Sprintf("On the scale of %s, that is %s of %s points.", "按 %s 的满分换算，是 %s 分（满分 %s）。",
+		scale.System, twoDecimals(points), twoDecimals(scale.Max))
+}
+
 // explainResult returns the report of the tests that the reader may see.
 func (g *Grade) explainResult(v visibility) []byte {
 	var b bytes.Buffer
@@ -89,7 +107,7 @@ func (g *Grade) explainResult(v visibility) []byte {
 	o.Verbose = false // one bug can fail 30 tests, so show each reason only once
 	shown, hidden := g.resultBelowSteps(v.hideTests)
 	// After a penalty or an exception, the sum of the tests would contradict the grade at the top.
-	o.HideTotal = g.Verdict != verdict.Ungraded && (shown.Points != g.Final || shown.Max != g.Max)
+	o.HideTotal = g.Excused || (g.Verdict != verdict.Ungraded && (shown.Points != g.Final || shown.Max != g.Max))
 	useNamesOfYear(shown, g.lab, g.record.Spec.Year)
 	if e := g.unlistedBuildError(shown); e != nil {
 		report.New(&b, withCodeOf(g.record, o)).Error(e)
@@ -114,7 +132,7 @@ func (g *Grade) explainHiddenTests(shown *grader.Result, n int) i18n.Text {
 	if n == 1 {
 		count = i18n.New("1 test is hidden until submissions close.", "有 1 项测试在停止接受提交之后才显示。")
 	}
-	if g.Verdict == verdict.Ungraded {
+	if g.Verdict == verdict.Ungraded || g.Excused {
 		return count // the feedback has no score
 	}
 

@@ -13,7 +13,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
-	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/safewrite"
 )
@@ -89,6 +88,9 @@ type folder struct {
 	exceptions   map[*roster.Student]*StudentRules // from the course file, without removed students
 	partChoices  map[*roster.Student][]partChoice  // the attempts that the instructor chose for single parts
 	unknownNames []string                          // names in the course file that match no student
+
+	// excusedInLMS has the students whose grade in Canvas is EX. It is set by gradeBook.
+	excusedInLMS map[*roster.Student]bool
 
 	confirmedVanished []string // the IDs after --confirm that only the history of uploads still has
 	neededElsewhere   secrets  // withheld even if the lab is closed, because an open lab of the course shares them
@@ -312,59 +314,4 @@ func (f *folder) save() error {
 	}
 
 	return safewrite.Write(filepath.Join(f.store.dir, "batch.json"), indentedJSON(f.manifest()))
-}
-
-// uploadSystems are the systems that can import grades from a file.
-var uploadSystems = []lms.System{lms.Canvas, lms.Moodle}
-
-// An lmsBook is a grade book of an LMS whose rows are matched to students.
-type lmsBook struct {
-	*lms.GradeBook
-	students    []*roster.Student // the student for each element of People(); nil if the row matches nobody
-	inLastInput bool              // whether the instructor passed this book with the latest input files
-	exportID    string            // a hash of the export; "" for a newly created grade book
-}
-
-func (b lmsBook) isExported() bool { return b.exportID != "" }
-
-// A bookRow is a student in the exported grade book of an LMS.
-type bookRow struct {
-	*roster.Student
-	system lms.System
-}
-
-// filter returns a copy of b with only the students who satisfy a predicate.
-func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
-	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roster.Student) bool { return !keep(s) })
-	if len(students) > 0 && len(students) < len(b.students) {
-		b.GradeBook = b.Only(func(i int) bool { return keep(b.students[i]) })
-	}
-	b.students = students
-	return b
-}
-
-// booksOf returns the exported grade books of an LMS, from newest to oldest. An older book keeps only the students who
-// are missing from the newer books, such as the students of another section.
-func booksOf(r *roster.Roster, system lms.System) (all []lmsBook) {
-	seen := make(map[*roster.Student]bool)
-	for _, export := range r.Books {
-		if export.Book.System != system {
-			continue
-		}
-		whole := lmsBook{
-			GradeBook: export.Book, students: export.Students, inLastInput: export.InLast, exportID: export.Hash()[:12],
-		}
-		b := whole.filter(func(s *roster.Student) bool {
-			isNewest := all == nil
-			missingSoFar := s != nil && !s.Removed && !seen[s]
-			return isNewest || missingSoFar
-		})
-		for _, s := range b.students {
-			seen[s] = true
-		}
-		if len(b.students) > 0 {
-			all = append(all, b)
-		}
-	}
-	return all
 }

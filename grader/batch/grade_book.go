@@ -58,6 +58,7 @@ type GradeBook struct {
 	copyNotes []i18n.Text               // the notes about matching code, without names; set by Report
 	// getsReport tells whether a student with a row in an LMS's grade book receives feedback there. It is set by Report.
 	getsReport map[bookRow]bool
+	hasReport  map[bookRow]bool // the students who have received the same feedback with an earlier upload
 	options    reportOptions
 	stamps     *stamps // nil unless Report is writing the files
 }
@@ -107,6 +108,7 @@ func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
 func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 	m := f.manifest()
 	f.openAssignment(lab, m)
+	f.findExcused()
 	c := f.course
 	b := &GradeBook{
 		Format: RecordFormat,
@@ -138,7 +140,11 @@ func (b *GradeBook) gradeOf(s *roster.Student) *Grade {
 	if slices.Contains(attempts, nil) {
 		return nil
 	}
-	return b.folder.finalGrade(s, attempts)
+	g := b.folder.finalGrade(s, attempts)
+	if b.folder.isExcused(s) {
+		g.excuse()
+	}
+	return g
 }
 
 // score returns the points that one attempt earns in the tests, before caps and penalties. It returns nil if the
@@ -170,15 +176,26 @@ func (s *Store) labFinder(m *Manifest, given *grader.Lab) func(r *Record) *grade
 	}
 }
 
-// json returns the grade book as JSON.
-func (b *GradeBook) json() []byte { return indentedJSON(b) }
-
-// writeJSON writes the same bytes as b.JSON returns, but encodes one student at a time to save memory.
+// writeJSON writes the grade book as JSON. It encodes one student at a time to save memory.
 func (b *GradeBook) writeJSON(w io.Writer) error {
+	// The outer fields hide those of the Grade, so that no program takes an excused student's 0 for a grade.
+	type withoutPoints struct {
+		*Grade
+		Points *float64 `json:"points"`
+		Final  *float64 `json:"final"`
+	}
+	students := make([]any, len(b.Students))
+	for i, g := range b.Students {
+		students[i] = g
+		if g.Excused {
+			students[i] = withoutPoints{Grade: g}
+		}
+	}
+
 	frame := *b
 	frame.Students = slices.Clone(b.Students)
 	clear(frame.Students)
-	return writeInPieces(w, &frame, 2, b.Students) // the students are nested two levels deep
+	return writeInPieces(w, &frame, 2, students) // the students are nested two levels deep
 }
 
 // csv returns the grade book for spreadsheets, with a row for each student and a column for each part. Untrusted text
@@ -203,13 +220,17 @@ func (b *GradeBook) csv() []byte {
 		}
 		// A failed grading is not the student's fault, so leave the cells empty instead of writing 0.
 		cell := func(points float64) string {
-			if g.Verdict == verdict.Ungraded {
+			if g.Verdict == verdict.Ungraded || g.Excused {
 				return ""
 			}
 			return formatNumber(points)
 		}
+		final := cell(g.Final)
+		if g.Excused {
+			final = semester.ExcusedCell
+		}
 		row := []string{g.ID, g.Name, g.Email, string(g.Verdict),
-			cell(g.Points), formatNumber(g.Max), strconv.Itoa(g.LateDays), cell(g.Final)}
+			cell(g.Points), formatNumber(g.Max), strconv.Itoa(g.LateDays), final}
 
 		for _, p := range parts {
 			sum := 0.0
@@ -245,7 +266,7 @@ func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, 
 		return safewrite.Remove(name)
 	}
 	b.listFile(pattern)
-	return safewrite.Write(name, data.Bytes())
+	return safewrite.WriteDerived(name, data.Bytes())
 }
 
 // Upload is a file with grades for an LMS, together with the changes that uploading it will make.

@@ -17,9 +17,12 @@ type Change struct {
 	Before  float64 `json:"before"`
 	After   float64 `json:"after"`
 	// New is set if the student had no grade before the command. Gone is set if the student has no grade afterwards.
-	New    bool      `json:"new,omitempty"`
-	Gone   bool      `json:"gone,omitempty"`
-	Reason i18n.Text `json:"reason,omitzero"`
+	New  bool `json:"new,omitempty"`
+	Gone bool `json:"gone,omitempty"`
+	// WasExcused and Excused are set if the student is excused before or after the command. Those points don't count.
+	WasExcused bool      `json:"wasExcused,omitempty"`
+	Excused    bool      `json:"excused,omitempty"`
+	Reason     i18n.Text `json:"reason,omitzero"`
 }
 
 // gradesByID returns the grades by student ID, without the students who were Ungraded. p may be nil.
@@ -48,8 +51,17 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 		case g.Verdict == verdict.Ungraded:
 			waiting = append(waiting, g.ID)
 			continue
+		case g.Excused && (was == nil || !was.Excused):
+			c := Change{Student: g.ID, New: was == nil, Excused: true, Reason: b.folder.whyExcused(g)}
+			if was != nil {
+				c.Before = was.Final
+			}
+			list = append(list, c)
 		case was == nil:
 			list = append(list, Change{Student: g.ID, After: g.Final, New: true, Reason: g.changeReason(&pastGrade{})})
+		case was.Excused && !g.Excused:
+			why := i18n.New("no longer excused", "不再免修")
+			list = append(list, Change{Student: g.ID, After: g.Final, WasExcused: true, Reason: why})
 		case was.Final != g.Final:
 			list = append(list, Change{Student: g.ID, Before: was.Final, After: g.Final, Reason: g.changeReason(was)})
 		case was.Max != g.Max && was.Max > 0 && g.Final > 0:
@@ -67,11 +79,19 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 		if slices.Contains(waiting, id) {
 			why = i18n.New("an attempt is not graded yet", "有一次提交尚未评分")
 		}
-		list = append(list, Change{Student: id, Before: was.Final, Gone: true, Reason: why})
+		list = append(list, Change{Student: id, Before: was.Final, Gone: true, WasExcused: was.Excused, Reason: why})
 	}
 
 	slices.SortFunc(list, func(x, y Change) int { return strings.Compare(x.Student, y.Student) })
 	return list
+}
+
+// whyExcused names the source that excuses a student.
+func (f *folder) whyExcused(g *Grade) i18n.Text {
+	if f.excusedInLMS[g.student] {
+		return i18n.New("the grade book has EX", "成绩册里是 EX")
+	}
+	return i18n.New("an exception in the course file", "课程文件里的例外")
 }
 
 // changeReason explains why g differs from the student's earlier grade.

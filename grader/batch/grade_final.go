@@ -352,6 +352,9 @@ func (f *folder) applyExceptions(g *Grade) {
 			note(i18n.Sprintf("extension until %s", "延期至 %s", f.course.formatTime(due)))
 		}
 	}
+	if r.Excused {
+		note(excusedText)
+	}
 	if r.Attempt != "" {
 		note(i18n.Sprintf("submission %s", "提交 %s", r.Attempt))
 	}
@@ -372,6 +375,16 @@ func (f *folder) applyExceptions(g *Grade) {
 	}
 	g.Steps = append(g.Steps, step)
 	note(step)
+}
+
+var excusedText = i18n.New("excused", "免修")
+
+// excuse takes away a grade's points, with their penalty and their free late days. The test results stay, as feedback.
+func (g *Grade) excuse() {
+	g.Excused = true
+	g.Points, g.Final, g.teamFinal = 0, 0, 0
+	g.Steps, g.teamSteps = nil, 0
+	g.LateDays, g.deductedDays, g.freeDaysUsed, g.penalized = 0, 0, 0, false
 }
 
 // hasPersonalPoints reports whether the instructor set or adjusted this student's points.

@@ -35,6 +35,7 @@ type pastGrade struct {
 	Points     float64         `json:"points"`
 	Max        float64         `json:"max,omitempty"` // 0 if it is unknown
 	Final      float64         `json:"final"`
+	Excused    bool            `json:"excused,omitempty"`
 	Steps      []i18n.Text     `json:"steps,omitempty"`
 }
 
@@ -43,7 +44,7 @@ func (b *GradeBook) asPastBook() *pastBook {
 	for _, g := range b.Students {
 		p.Students = append(p.Students, pastGrade{
 			ID: g.ID, Key: g.Key, Submission: g.Submission, Verdict: g.Verdict,
-			Submitted: g.Submitted, Points: g.Points, Max: g.Max, Final: g.Final, Steps: g.Steps,
+			Submitted: g.Submitted, Points: g.Points, Max: g.Max, Final: g.Final, Excused: g.Excused, Steps: g.Steps,
 		})
 	}
 	return p

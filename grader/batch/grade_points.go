@@ -7,6 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
@@ -19,12 +20,14 @@ type Grade struct {
 	Verdict verdict.Verdict `json:"verdict"`
 	Reason  i18n.Text       `json:"reason,omitzero"`
 	// Points is the sum over all tests, out of Max. Final is the grade after caps, late penalty and exceptions.
-	Points   float64     `json:"points"`
-	Max      float64     `json:"max"`
-	LateDays int         `json:"lateDays,omitempty"`
-	Final    float64     `json:"final"`
-	Tests    []TestGrade `json:"tests"`
-	Hash     string      `json:"hash,omitempty"` // one hash over the simulator's events in all runs
+	Points   float64 `json:"points"`
+	Max      float64 `json:"max"`
+	LateDays int     `json:"lateDays,omitempty"`
+	Final    float64 `json:"final"`
+	// Excused means that the student needn't do the lab. Points and Final are then 0, and null in grades.json.
+	Excused bool        `json:"excused,omitempty"`
+	Tests   []TestGrade `json:"tests"`
+	Hash    string      `json:"hash,omitempty"` // one hash over the simulator's events in all runs
 	// Exceptions describes the instructor's exceptions for this student, with the reasons. Students don't see them.
 	Exceptions []i18n.Text `json:"exceptions,omitempty"`
 	// Steps are the lines of the calculation from Points to Final, such as "2 days late: 80 → 64". Students see them.
@@ -47,8 +50,8 @@ type Grade struct {
 	rejectedAttempt *Grade          // the last attempt, if it could not be fully tested and an earlier one counts
 	partsNotDue     []string        // the parts that aren't due yet, which the feedback omits; set by Report
 	inDoubt         bool            // the answer to an open question may change the points; set by Report
-	excused         bool            // the grade book of an LMS excuses the student from this lab; set by Report
 	reportWaits     bool            // the feedback archives leave the student out, because of an open question; set by Report
+	lmsScale        lmsScale        // set by Report if the assignment in the LMS has another maximum
 
 	record     *Record     // the attempt's stored result; only an outline, except after withDetails
 	lab        *grader.Lab // the version of the lab that the attempt was graded with
@@ -59,6 +62,12 @@ type Grade struct {
 	// previousFinal is the value that Final had before the class's grades last changed, or nil if the student had no
 	// grade then.
 	previousFinal *float64
+}
+
+// An lmsScale is the maximum of an assignment in an LMS.
+type lmsScale struct {
+	System lms.System
+	Max    float64
 }
 
 // A countedPart records which attempt counts for a part, and with how many points.

@@ -98,7 +98,7 @@ func TestForms(t *testing.T) {
 		for i := range grades {
 			grades[i] = &lms.Grade{Points: lms.Points{Points: 90 - float64(i), Max: 100}, Submitted: true}
 		}
-		u, err := g.Upload("", []string{"raft"}, grades, false)
+		u, err := g.Upload("raft", grades, false)
 		if err != nil {
 			return nil, err
 		}

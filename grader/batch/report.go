@@ -207,7 +207,7 @@ func (s *Store) recordChanges(b *GradeBook, past *pastBook) error {
 func (b *GradeBook) setPrevious(past *pastBook) {
 	before := past.gradesByID()
 	for _, g := range b.Students {
-		if was := before[g.ID]; was != nil {
+		if was := before[g.ID]; was != nil && !was.Excused {
 			g.previousFinal = &was.Final
 		}
 	}
@@ -252,7 +252,6 @@ func (r *review) finish(u *uploader) error {
 	if err := u.write(); err != nil {
 		return err
 	}
-	u.noteExcused()
 	r.noteGrades(u.past)
 	if !r.options.passesFreeDaysOn {
 		r.noteFreshFreeDays(u.past)

@@ -98,7 +98,7 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v visibility, system lms.Syst
 		if !hasRow {
 			wanted = g.Path != ""
 		}
-		if !wanted || pending || elsewhere {
+		if !wanted || pending || elsewhere || g.Excused || g.student.Left {
 			continue
 		}
 
@@ -114,6 +114,10 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v visibility, system lms.Syst
 		}
 	}
 
+	// A team's report is sent again if it is new to any member.
+	isUnread := func(g *Grade) bool { return !b.hasReport[bookRow{g.student, system}] }
+	all = slices.DeleteFunc(all, func(to feedbackAddress) bool { return !slices.ContainsFunc(readers[to], isUnread) })
+
 	if used && unreached != nil {
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"%s can't deliver a feedback file to these students, so send them their folders in students/: %s",
@@ -121,7 +125,7 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v visibility, system lms.Syst
 	}
 
 	name := "feedback-" + strings.ToLower(string(system)) + ".zip"
-	if !used || all == nil {
+	if !used || len(all) == 0 {
 		return safewrite.Remove(filepath.Join(s.dir, name))
 	}
 

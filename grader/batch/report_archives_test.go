@@ -15,8 +15,8 @@ func TestTeamGetsAPageWithoutPersonalPoints(t *testing.T) {
 	dir, out := t.TempDir(), t.TempDir()
 	writeFiles(t, dir, map[string]string{
 		"class/Team A_7_assignsubmission_file/lab.zip": string(submissionZip(t, "+++-")),
-		"worksheet.csv": "Identifier,Full name,Email address,Group,Grade,Last modified (submission)\n" +
-			"Participant 1,Ada Arden,ada@example.org,Team A,,-\nParticipant 2,Ben Brook,ben@example.org,Team A,,-\n",
+		"worksheet.csv": "Identifier,Full name,Email address,Group,Grade,Maximum Grade,Last modified (submission)\n" +
+			"Participant 1,Ada Arden,ada@example.org,Team A,,100,-\nParticipant 2,Ben Brook,ben@example.org,Team A,,100,-\n",
 		"grade.toml": "students.'ada@example.org' = {points = 61, reason = 'oral exam'}\n",
 	})
 	args := []string{filepath.Join(dir, "class"), filepath.Join(dir, "worksheet.csv"), filepath.Join(dir, "grade.toml")}

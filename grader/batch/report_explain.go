@@ -58,6 +58,9 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	switch {
 	case s.Removed:
 		return append(lines, i18n.New("Removed from the results.", "已从结果中删除。")), nil
+	case g.Excused:
+		lines = append(lines, i18n.Sprintf("Final grade: excused (%v)", "最终成绩：免修（%v）", b.folder.whyExcused(g)))
+		return append(lines, b.privateReasons(s)...), nil
 	case b.folder.needsRepacking(g):
 		return append(lines, i18n.Sprintf("There is no grade: %v. %v.", "没有成绩：%v。%v。", g.Reason, repackRemedy)), nil
 	case g.isIncomplete():
@@ -98,9 +101,12 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		lines = append(lines, i18n.Verbatim("  ").Add(step))
 	}
 	lines = append(lines, i18n.Sprintf("Final grade: %s", "最终成绩：%s", twoDecimals(g.Final)))
+	return append(lines, b.privateReasons(s)...), nil
+}
 
-	// Show why the instructor made an exception, such as an extension. Include current and former teammates, because
-	// their exceptions can affect this grade too.
+// privateReasons tells why the instructor made an exception, such as an extension. It includes current and former
+// teammates, because their exceptions can affect the student's grade too.
+func (b *GradeBook) privateReasons(s *roster.Student) (lines []i18n.Text) {
 	for _, m := range b.folder.Students {
 		shared := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return slices.Contains(a.Team, m) })
 		if r := b.folder.exceptions[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {
@@ -109,5 +115,5 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 				"%s 的例外原因（不公开）：%s", formatStudents(m), r.Reason))
 		}
 	}
-	return lines, nil
+	return lines
 }

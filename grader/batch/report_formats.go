@@ -20,7 +20,7 @@ import (
 func (g *Grade) sheet(title string, v visibility) *export.Sheet {
 	s := &export.Sheet{
 		Student: g.ID, Name: g.Name, Page: g.feedbackPath(), Player: g.replayTest, Interview: g.interviewPage,
-		Excused: g.excused, Title: title,
+		Excused: g.Excused, Title: title,
 		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
 		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.hideTests,
 	}
@@ -109,6 +109,7 @@ func (b *GradeBook) heading() string { return cmp.Or(b.options.heading, b.title(
 func (g *Grade) dueSheet(title string, v visibility) *export.Sheet {
 	sheet := g.onlyDueParts().sheet(title, v)
 	sheet.Student = g.displayName()
+	sheet.Scaled = g.scaledPoints().In(v.lang)
 	return sheet
 }
 
@@ -124,7 +125,9 @@ func (s *Store) exportStudent(b *GradeBook, g *Grade, due *export.Sheet, v visib
 	}
 
 	for f, pattern := range studentFiles {
-		if err := s.writeOrRemove(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
+		// The formats for Gradescope and GitHub Classroom must have a score.
+		wanted := slices.Contains(formats, f) && (!g.Excused || f == export.Markdown)
+		if err := s.writeOrRemove(b, pattern, g.ID, wanted, func(w *bytes.Buffer) error {
 			switch f {
 			case export.Gradescope:
 				return export.WriteGradescope(w, seen)

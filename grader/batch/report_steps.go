@@ -94,7 +94,7 @@ func (g *Grade) stepName() string { return "students/" + g.ID }
 func (h *hasher) addGrade(g *Grade) {
 	withoutTests := *g
 	withoutTests.Tests = nil
-	h.add(withoutTests, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.excused, g.record.fileHash)
+	h.add(withoutTests, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.lmsScale, g.record.fileHash)
 	for i, t := range g.Tests {
 		if i == 0 || t.record != g.Tests[i-1].record {
 			h.add(i, t.record.Key, t.record.fileHash)

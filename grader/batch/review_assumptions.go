@@ -528,9 +528,9 @@ func (r *review) checkParts() {
 		})
 }
 
-// setsPoints reports whether the course file replaces the student's final points.
+// setsPoints reports whether the course file replaces the student's final points, or the student has none.
 func (f *folder) setsPoints(g *Grade) bool {
-	return f.exceptions[g.student] != nil && f.exceptions[g.student].Points != nil
+	return g.Excused || (f.exceptions[g.student] != nil && f.exceptions[g.student].Points != nil)
 }
 
 // findDropouts returns the students who seem to have left the course, because they are in an older export of the grade

@@ -52,7 +52,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	var ids []string
 	var students []*roster.Student
 	for _, g := range r.Students {
-		if g.Verdict == verdict.Ungraded {
+		if g.Verdict == verdict.Ungraded || g.Excused {
 			continue
 		}
 		best, drops := r.states[g.ID].updateBest(g, len(c.deadlines) > 0)
@@ -145,6 +145,7 @@ func (state reviewState) atMost(limit reviewState) reviewState {
 
 // A recordedGrade has the parts of a Grade that are needed to explain a later change.
 type recordedGrade struct {
+	Excused  bool            `json:"excused,omitempty"` // Final doesn't count
 	Final    float64         `json:"final"`
 	Points   float64         `json:"points"`
 	Max      float64         `json:"max"`
@@ -170,6 +171,7 @@ func (b *GradeBook) recordOf(g *Grade) *recordedGrade {
 		Final: g.Final, Points: g.Points, Max: g.Max, Verdict: g.Verdict, Personal: round(g.Final - g.teamFinal),
 		Submitted: g.Submitted.UTC(), LateDays: g.LateDays, FreeDays: c.freeDays(g.student), Steps: g.Steps,
 		Teammates: teammatesOf(g), Submission: g.Submission, UsedDays: g.freeDaysUsed, Times: make(map[string]time.Time),
+		Excused: g.Excused,
 	}
 	if b.folder.store.hasSubmission(g.Submission) {
 		r.Key = g.Key

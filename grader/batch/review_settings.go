@@ -265,7 +265,7 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return a.namesPart(part, p) })
 		}
 		extends := !r.due.IsZero() || len(r.deadlines) > 0
-		setsPoints := r.Points != nil || r.Adjust != 0
+		setsPoints := r.Points != nil || r.Adjust != 0 || r.Excused
 		if !extends && !setsPoints && f.ownChoice(s) == nil && r.describeCorrections(c) == nil {
 			empty = append(empty, key)
 		}

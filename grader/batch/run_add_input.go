@@ -125,7 +125,7 @@ func (b *batchRun) checkInput() error {
 	if err := b.updated.ambiguityError(); err != nil {
 		return err
 	}
-	return checkUpload(b.updated.Roster, b.o.Class.Books, b.o.Course, b.lab)
+	return checkUpload(b.updated.Roster, b.o.Class.Books, b.o.Course)
 }
 
 // announceSupersededAttempts lists the students whose newly passed code doesn't count, because another of their

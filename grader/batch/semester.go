@@ -109,7 +109,11 @@ type semesterRun struct {
 	course  *semester.Course
 	shared  *Course // the settings in semester.toml
 	roster  *courseRoster
+	history *courseHistory
 	labs    []*labRun // in the order in which they use the free late days
+
+	exports, newestExports []*canvasFile // the files from Canvas, and those that no other one replaces
+	forgotStudent          bool          // --erase has deleted someone from `history`
 
 	goRelease string // the Go release on this machine
 	goErr     error  // the reason why this machine has no usable Go, or nil
@@ -138,6 +142,8 @@ func (s *semesterRun) tell(message i18n.Text) {
 
 // output returns the path of a file at the top of the results folder.
 func (s *semesterRun) output(name string) string { return filepath.Join(s.o.Store.dir, name) }
+
+func (s *semesterRun) historyPath() string { return filepath.Join(s.request.Dir, semester.HistoryFile) }
 
 // relative returns the path of a file within the course. It is the same in every clone.
 func (s *semesterRun) relative(path string) string { return semester.Relative(s.request.Dir, path) }
@@ -245,6 +251,12 @@ func (s *semesterRun) readCourse() (err error) {
 	// The sort is stable, so labs with the same first deadline stay in the order of their names.
 	slices.SortStableFunc(s.labs, func(a, b *labRun) int { return a.firstDeadline().Compare(b.firstDeadline()) })
 
+	s.history, err = readCourseHistory(s.historyPath())
+	if err != nil {
+		return err
+	}
+	// If an export still has the student, readRoster adds them again, and checkErasure stops the run.
+	s.forgotStudent = s.request.Erase != "" && s.history.forget(s.request.Erase)
 	s.roster, err = s.readRoster()
 	return err
 }
@@ -347,6 +359,9 @@ func (s *semesterRun) writeIntoCourse() (written []string, err error) {
 		if l.history.exists() {
 			files = append(files, keptFile{l.path(semester.HistoryFile), indentedJSON(l.history)})
 		}
+	}
+	if s.exports != nil || s.forgotStudent {
+		files = append(files, keptFile{s.historyPath(), indentedJSON(s.history)})
 	}
 	for _, file := range files {
 		changed, err := file.write()

@@ -3,21 +3,14 @@ package batch
 // This file asks about the column "dropped" in a lab's tables. Only the roster's column removes a student.
 
 import (
-	"slices"
-
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // checkDroppedInTables lists the students who get a grade, although one of the lab's tables marks them as dropped.
 func (l *labRun) checkDroppedInTables(r *review) {
-	tables := slices.Clone(l.files.Tables)
-	for _, d := range l.files.Downloads {
-		tables = append(tables, d.Tables...)
-	}
-
 	markedIn := make(map[*roster.Student]string)
-	for _, name := range tables {
+	for _, name := range l.files.AllTables() {
 		class, _ := l.readTable(name) // findInputs has reported any error
 		if class == nil || class.tables[0].Book != nil {
 			continue

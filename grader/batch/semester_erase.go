@@ -64,7 +64,7 @@ func (s *semesterRun) erase() error {
 	if err != nil {
 		return err
 	}
-	hadEntry, hadGrading := false, copies.hasGrading
+	hadEntry, hadGrading := s.forgotStudent, copies.hasGrading
 	for _, l := range s.labs {
 		entries := len(l.history.Students)
 		isStudent := func(id string, h studentHistory) bool {

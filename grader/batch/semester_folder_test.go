@@ -248,7 +248,7 @@ func (lab *modelLab) files(t *testing.T) map[string]string {
 		files["grade.toml"] += "attempts = 'best'\n"
 	}
 	if lab.canvas {
-		files["book.csv"] = "Student,ID,SIS Login ID,Section,Raft (7)\nPoints Possible,,,,100\n"
+		files["book.csv"] = fmt.Sprintf("Student,ID,SIS Login ID,Section,Raft (%d)\nPoints Possible,,,,100\n", lab.month)
 	}
 	for s := range classSize {
 		if lab.canvas {
@@ -574,7 +574,7 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 			t.Fatal(err)
 		}
 
-		if diff := cmp.Diff(fresh, kept); diff != "" {
+		if diff := cmp.Diff(fresh, kept, cmpopts.IgnoreFields(semester.LabOutcome{}, "NoNews")); diff != "" {
 			t.Fatalf("the outcome depends on the results folder (-empty +kept):\n%s", diff)
 		}
 		if diff := cmp.Diff(withoutRoot(t, clone), withoutRoot(t, dir)); diff != "" {

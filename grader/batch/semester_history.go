@@ -82,7 +82,7 @@ func (h *history) pastBook() *pastBook {
 		if g := h.Students[id].Grade; g != nil {
 			past.Students = append(past.Students, pastGrade{
 				ID: id, Key: g.Key, Submission: g.Submission, Verdict: g.Verdict, Submitted: g.Submitted,
-				Points: g.Points, Max: g.Max, Final: g.Final, Steps: g.Steps,
+				Points: g.Points, Max: g.Max, Final: g.Final, Excused: g.Excused, Steps: g.Steps,
 			})
 		}
 	}
@@ -154,7 +154,7 @@ func (l *labRun) recordGrades(b *GradeBook) {
 
 	for _, g := range b.Students {
 		was, is := l.baseline.Students[g.ID].Grade, now[g.ID]
-		if was == nil || is == nil {
+		if was == nil || is == nil || was.Excused || is.Excused {
 			continue
 		}
 		reasons := l.baseline.timeChanges(b.folder.course, was, is)
@@ -241,10 +241,11 @@ func (h *history) setGrades(grades map[string]*recordedGrade) {
 
 func changeBetween(student string, was, is *recordedGrade, reason i18n.Text) semester.Change {
 	c := semester.Change{Student: student, Reason: reason}
-	if was != nil {
+	c.WasExcused, c.Excused = was != nil && was.Excused, is != nil && is.Excused
+	if was != nil && !was.Excused {
 		c.Before = &was.Final
 	}
-	if is != nil {
+	if is != nil && !is.Excused {
 		c.After = &is.Final
 	}
 	return c

@@ -2,6 +2,7 @@ package batch
 
 // This file reads the downloads and tables of a course's lab. They become the inputs that an instructor would pass to
 // separate commands: the roster, the lab's tables of teams, each download with its tables, and the lab's other tables.
+// The course's export from Canvas comes last (semester_exports.go).
 
 import (
 	"context"
@@ -23,7 +24,7 @@ func (l *labRun) findInputs() (all []*ledger.Input, err error) {
 		switch class, err := l.readTable(name); {
 		case err != nil:
 			return nil, err
-		case class == nil:
+		case class == nil, class.isCanvasExport():
 		case class.tables[0].List && class.tables[0].Grouping != "" && !class.tables[0].HasTimes() && class.attempts == nil:
 			teams = append(teams, name)
 		default:
@@ -85,7 +86,7 @@ func (l *labRun) argumentsOf(d *semester.Download) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if class == nil {
+		if class == nil || class.isCanvasExport() {
 			continue
 		}
 		tables = append(tables, name)

@@ -1,6 +1,6 @@
 package batch
 
-// This file grades one lab of a course, and rebuilds the lab's results folder.
+// This file reads and grades one lab of a course.
 
 import (
 	"cmp"
@@ -11,16 +11,15 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
-	"github.com/raftlab/raftlab/internal/safewrite"
 )
 
 // A labRun is the state of one lab during RunSemester.
@@ -41,14 +40,16 @@ type labRun struct {
 
 	// The remaining fields are set only if the lab has submissions.
 	store   *Store
-	batch   *batchRun          // does the gradings; its folder `old` describes the stored ones
-	inputs  []*ledger.Input    // the oldest first, without the roster
-	removal ledger.Entry       // removes the people who have left the course, or aren't in the roster
-	spec    Spec               // the lab's tests and settings, and the versions of one of its gradings
-	kept    map[string]string  // the keys of the gradings that the course stores, by submission
-	keys    map[string]string  // the keys of the results that this run needs, by submission
-	renewed bool               // a regrade gives the lab other versions or settings
-	points  map[string]float64 // the final points, by the IDs in the roster
+	batch   *batchRun         // does the gradings; its folder `old` describes the stored ones
+	inputs  []*ledger.Input   // the oldest first, without the roster
+	removal ledger.Entry      // removes the people who have left the course, or aren't in the roster
+	spec    Spec              // the lab's tests and settings, and the versions of one of its gradings
+	kept    map[string]string // the keys of the gradings that the course stores, by submission
+	keys    map[string]string // the keys of the results that this run needs, by submission
+	renewed bool              // a regrade gives the lab other versions or settings
+	column  string            // the header of the lab's assignment in Canvas, or "" if it is unknown
+	exports []*canvasFile     // the newest exports from Canvas that have that column
+	grades  map[string]*Grade // by the IDs in the roster
 }
 
 func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
@@ -64,6 +65,7 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 			`each lab of a course must name its tests. Add a line such as lab = "raft" at the top`,
 			`课程里的每个实验都必须写明所用的测试。请在文件开头加上一行，例如 lab = "raft"`)}
 	}
+	l.course.labFolder = files.Name
 	l.history, err = readHistory(l.path(semester.HistoryFile))
 	if err != nil {
 		return nil, err
@@ -136,6 +138,9 @@ func (l *labRun) read(ctx context.Context) error {
 	if err := l.openResults(); err != nil {
 		return err
 	}
+	if in := l.exportInput(inputs); in != nil {
+		inputs = append(inputs, in)
+	}
 	if err := l.readInputs(ctx, inputs); err != nil {
 		return err
 	}
@@ -144,14 +149,16 @@ func (l *labRun) read(ctx context.Context) error {
 	}
 
 	b := l.batch
-	if err := checkExports(b.updated.Books); err != nil {
+	if err := checkWorksheets(b.updated.Books); err != nil {
 		return asInputError(err)
 	}
 
 	l.history.followRenames(b.updated.Roster)
 	l.baseline.followRenames(b.updated.Roster)
-	if books := b.updated.Books; books != nil {
-		b.o.Class.Books = append(b.o.Class.Books, books[0].Book) // the upload is based on the newest export
+	// The upload is based on the newest worksheet. An export from Canvas serves all labs, so if it doesn't suit one of
+	// them, that lab asks a question instead of stopping the others.
+	if books := booksOf(b.updated.Roster, lms.Moodle); books != nil {
+		b.o.Class.Books = append(b.o.Class.Books, books[0].GradeBook)
 	}
 	if err := b.checkInput(); err != nil {
 		return l.inputError(err)
@@ -163,22 +170,31 @@ func (l *labRun) read(ctx context.Context) error {
 // records them in l.removal.
 func (l *labRun) deriveClass() (err error) {
 	b := l.batch
-	b.updated, err = l.store.derive(l.ledger(), l.course)
+	b.updated, err = l.derive()
 	if err != nil {
 		return err
 	}
-	l.removal = l.semester.roster.removal(b.updated.Roster)
+	l.removal = l.semester.roster.removal(b.updated.Roster, l.history)
 	if l.removal.Removed != nil {
-		b.updated, err = l.store.derive(l.ledger(), l.course)
+		b.updated, err = l.derive()
 	}
 	return err
+}
+
+// derive builds the lab's class from its ledger.
+func (l *labRun) derive() (*folder, error) {
+	f, err := l.store.derive(l.ledger(), l.course)
+	for s := range l.semester.roster.leavers(f.Roster) {
+		s.Left = true
+	}
+	return f, err
 }
 
 // addResults updates l.batch.updated after l.keys has changed.
 func (l *labRun) addResults() (err error) {
 	b := l.batch
 	if b.updated.rosterUsesResults {
-		b.updated, err = l.store.derive(l.ledger(), l.course)
+		b.updated, err = l.derive()
 		return err
 	}
 	clear(b.updated.hasCodeCache)
@@ -505,78 +521,4 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 func (l *labRun) lacksInterview(key string) bool {
 	_, err := os.Stat(l.store.path("costs", key, ".json"))
 	return err != nil && l.isRegraded() && l.batch.o.Player
-}
-
-// report computes the lab's grades and their changes, and passes the remaining free late days on. Unless the run is a
-// preview, it also rebuilds the lab's results folder.
-func (l *labRun) report(done func(lab string, book *GradeBook, s *Summary)) error {
-	if !l.outcome.Started {
-		l.withdrawGrades()
-		return nil
-	}
-	b := l.batch
-	if err := l.store.putLab(b.lab.Hash, b.packedLab); err != nil {
-		return err
-	}
-	f, err := l.store.derive(l.ledger(), l.course)
-	if err != nil {
-		return err
-	}
-
-	book := f.gradeBook(b.lab)
-	book.Changes = book.changesSince(l.baseline.pastBook())
-	if !l.semester.isPreview() {
-		if err := l.writeReports(book); err != nil {
-			return err
-		}
-	}
-	l.recordGrades(book)
-	l.points = l.semester.roster.gradesIn(book)
-	l.semester.roster.spendFreeDays(l.files.Name, book)
-
-	summary := &Summary{Students: len(book.Students), Distinct: len(l.keys), Reused: b.reused,
-		Graded: b.graded, Verdicts: make(map[verdict.Verdict]int), Changes: book.Changes}
-	for _, g := range book.Students {
-		summary.Verdicts[g.Verdict]++
-	}
-	done(l.files.Name, book, summary)
-	return nil
-}
-
-// writeReports is like Report, but takes the earlier grades and the confirmations from the lab's history.
-func (l *labRun) writeReports(book *GradeBook) error {
-	f, request, past := book.folder, l.semester.request, l.history.pastBook()
-	// The manifest goes first. Without a ledger next to it, a reader would advise restoring a backup.
-	err := cmp.Or(safewrite.Remove(filepath.Join(l.store.dir, "batch.json")), os.RemoveAll(l.store.ledgerDir()))
-	if err := cmp.Or(err, f.saveWithCourse(l.course)); err != nil {
-		return err
-	}
-
-	book.options = reportOptions{
-		heading:      strings.TrimPrefix(l.semester.shared.Title+" · "+l.files.Name, " · "),
-		confirmScope: l.files.Name,
-		ownsFolder:   true, passesFreeDaysOn: true,
-	}
-	f.neededElsewhere = l.secretsNeededElsewhere(f.assignment, request.Now)
-	f.confirmedVanished = l.vanished
-	r := book.newReview(l.history.reviewStates(book, l.renewed))
-	if err := r.checkGrades(l.batch.o.Lab, past, request.Now); err != nil {
-		return err
-	}
-	l.review(r)
-	for _, g := range book.Students {
-		g.inDoubt = r.inDoubt[g.student] // the questions about uploads can't change the points
-	}
-	uploads := r.draftUploads(past, request.Now)
-	l.checkForgottenUploads(uploads)
-	if err := r.finish(uploads); err != nil {
-		return err
-	}
-	l.history.setReviewStates(r.states)
-	l.describeUploads(book)
-
-	if len(book.Changes) > 0 {
-		book.setPrevious(l.baseline.pastBook())
-	}
-	return l.store.writeFiles(book, l.batch.o.Lab, request.Now, request.Formats)
 }

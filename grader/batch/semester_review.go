@@ -14,6 +14,8 @@ import (
 func (l *labRun) review(r *review) {
 	l.semester.roster.checkStrangers(r)
 	l.checkDroppedInTables(r)
+	l.checkExports(r)
+	l.noteLeavers(r)
 	l.trackRevealedSeed(r)
 	l.checkRepeatedFiles(r)
 	l.checkLaterTimes(r)
@@ -98,7 +100,7 @@ func (l *labRun) checkNewTeams(r *review) {
 		func(g *Grade) string {
 			mates := teammatesOf(g)
 			was := l.history.Students[g.ID].Grade
-			changedWithTeam := was != nil && was.Teammates != mates && was.Final != g.Final
+			changedWithTeam := was != nil && was.Teammates != mates && was.Final != g.Final && was.Excused == g.Excused
 			if r.wasAsked(g.ID, noteID, mates) || changedWithTeam {
 				return mates
 			}
@@ -110,8 +112,8 @@ func (l *labRun) checkNewTeams(r *review) {
 // because an open question affects them there.
 func (c *courseRoster) checkUnspentDays(r *review) {
 	earlier := make(map[string]string) // by student ID
-	for i, lab := range c.inDoubtIn {
-		earlier[r.folder.StudentOf(&c.list.Rows[i].Person).ID] = lab
+	for row, lab := range c.inDoubtIn {
+		earlier[r.folder.StudentOf(&row.Person).ID] = lab
 	}
 	r.noteStudents(
 		i18n.New("These students need free late days, whose number depends on an open question in an earlier lab",

@@ -5,6 +5,8 @@ package batch
 //
 // A student who leaves keeps a row, which is marked as dropped. That row may be the only link between the student's
 // names in a download and in a table of teams, and so between a submission and its other authors.
+//
+// The exports from Canvas add their students to the instructor's rows (semester_enrollment.go).
 
 import (
 	"errors"
@@ -23,29 +25,71 @@ import (
 
 // A courseRoster is the roster of a course during a run.
 type courseRoster struct {
-	// list has each student's free late days after the labs that were graded so far.
-	list  ledger.Table
-	notes []i18n.Text
-	class *roster.Roster // derived from the roster alone
-	// enrolled has the rows that aren't marked in the column "dropped", by Person.Key.
-	enrolled map[string]bool
-	// inDoubtIn has the last lab so far in which a student's use of free days is unsettled, by the index of the student's row.
-	inDoubtIn map[int]string
+	// list has the rows of the instructor's file, if there is one, and `exported` adds those from Canvas. Each row has
+	// the student's free late days after the labs that were graded so far.
+	list, exported ledger.Table
+	notes          []i18n.Text
+	class          *roster.Roster // derived from these two tables alone
+	// listed has the rows of `list` by Person.Key. The value is false if the row is marked in the column "dropped".
+	listed map[string]bool
+	// inNewestExport has everyone who was ever in an export from Canvas, by canvasKey.
+	inNewestExport map[string]bool
+	// inDoubtIn has the last lab so far in which a student's use of free days is unsettled, by the student's row.
+	inDoubtIn map[*ledger.Row]string
 }
 
+// readRoster reads the instructor's roster and the exports from Canvas. A course needs at least one of them.
 func (s *semesterRun) readRoster() (*courseRoster, error) {
-	name := s.course.Roster
-	var class Class
-	if err := class.addTable(name, s.shared); errors.Is(err, errEmptyTable) {
-		return nil, i18n.Errorf("%s has no students", "%s 里没有学生", name)
-	} else if err != nil {
-		return nil, err
+	r := &courseRoster{listed: make(map[string]bool), inDoubtIn: make(map[*ledger.Row]string)}
+	var class *Class
+	if name := s.course.Roster; name != "" {
+		class = new(Class)
+		if err := class.addTable(name, s.shared); errors.Is(err, errEmptyTable) {
+			return nil, i18n.Errorf("%s has no students", "%s 里没有学生", name)
+		} else if err != nil {
+			return nil, err
+		}
+		if err := s.setList(r, class); err != nil {
+			return nil, err
+		}
 	}
 
+	if err := s.findExports(class); err != nil {
+		return nil, err
+	}
+	switch {
+	case s.exports != nil:
+		s.newestExports = newestOf(s.exports)
+		s.enrollFromExports(r)
+	case class != nil:
+		r.buildClass()
+	default:
+		return nil, semester.ErrNoRoster(s.request.Dir)
+	}
+	return r, nil
+}
+
+func (r *courseRoster) buildClass() {
+	r.class = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil)
+}
+
+// rows returns the rows of both tables. A student can have several.
+func (r *courseRoster) rows() (all []*ledger.Row) {
+	for _, rows := range [][]ledger.Row{r.list.Rows, r.exported.Rows} {
+		for i := range rows {
+			all = append(all, &rows[i])
+		}
+	}
+	return all
+}
+
+// setList fills r with the instructor's file, from which `class` was read.
+func (s *semesterRun) setList(r *courseRoster, class *Class) error {
+	name := s.course.Roster
 	t := class.tables[0]
 	fromMoodle := t.Book != nil && t.Book.System == lms.Moodle // its participant numbers hold for one assignment
 	if fromMoodle || t.HasTimes() || t.HasExtensions() || namesCommits(t) || class.attempts != nil {
-		return nil, i18n.Errorf(
+		return i18n.Errorf(
 			"%s applies to all labs, so it can't be a worksheet or have times, extensions, paths or commits. "+
 				"Put those into a table in the lab's folder",
 			"%s 适用于所有实验，所以不能是评分表，也不能含有时间、延期、路径或 commit。请把这些内容放进实验文件夹里的表格", name)
@@ -64,19 +108,23 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 		}
 	}
 
-	// If the roster is an export of the grade book, it is too old to base an upload on, so only its rows are kept.
-	// HasFreeDays stays unset, because it turns on the checks for tables of late days that are passed by hand.
-	r := &courseRoster{notes: class.Notes, inDoubtIn: make(map[int]string)}
-	r.list = ledger.Table{Source: s.relative(name), List: true, Rows: t.Rows, Grouping: t.Grouping, KeyColumn: t.KeyColumn}
-	r.list.UnusedColumns, r.list.Doubts = t.UnusedColumns, t.Doubts
-	r.class = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil)
-
-	var err error
-	r.enrolled, err = enrolledIn(class.lastTable, t.Book)
-	if err != nil {
-		return nil, i18n.Errorf("%s: %v", "%s：%v", name, err)
+	// If the roster is an export of the grade book, only its rows are kept here. A lab may also get it as a grade book,
+	// which must not have these rows' free days. HasFreeDays stays unset, because it turns on the checks for tables of
+	// late days that are passed by hand.
+	r.notes = class.Notes
+	r.list = ledger.Table{
+		Source: s.relative(name), List: true, Rows: slices.Clone(t.Rows), Grouping: t.Grouping, KeyColumn: t.KeyColumn,
+		UnusedColumns: t.UnusedColumns, Doubts: t.Doubts,
 	}
-	return r, nil
+
+	enrolled, err := enrolledIn(class.lastTable, t.Book)
+	if err != nil {
+		return i18n.Errorf("%s: %v", "%s：%v", name, err)
+	}
+	for _, row := range t.Rows {
+		r.listed[row.Key()] = enrolled[row.Key()]
+	}
+	return nil
 }
 
 // enrolledIn returns the people in the rows of a roster that aren't marked as dropped, by Person.Key. A student who has
@@ -107,12 +155,19 @@ func enrolledIn(cells *table.Table, book *lms.GradeBook) (map[string]bool, error
 	return enrolled, nil
 }
 
-// members returns the students of a class who are in the roster. The value is false for those who have left.
+// members returns the students of a class who are in the roster or have been in an export. The value is false for those
+// whom the roster marks as dropped.
 func (r *courseRoster) members(class *roster.Roster) map[*roster.Student]bool {
 	all := make(map[*roster.Student]bool)
 	for _, row := range r.list.Rows {
 		s := class.StudentOf(&row.Person)
-		all[s] = all[s] || r.enrolled[row.Key()]
+		all[s] = all[s] || r.listed[row.Key()]
+	}
+	for _, row := range r.exported.Rows {
+		s := class.StudentOf(&row.Person)
+		if _, isListed := all[s]; !isListed {
+			all[s] = true
+		}
 	}
 	return all
 }
@@ -125,17 +180,23 @@ func (r *courseRoster) has(name string) bool {
 
 // input returns the roster as an input for the ledger of the next lab.
 func (r *courseRoster) input() *ledger.Input {
-	t := r.list
-	t.Rows = slices.Clone(t.Rows)
-	return &ledger.Input{Tables: []ledger.Table{t}}
+	in := new(ledger.Input)
+	for _, t := range []ledger.Table{r.list, r.exported} {
+		if t.Rows != nil {
+			t.Rows = slices.Clone(t.Rows)
+			in.Tables = append(in.Tables, t)
+		}
+	}
+	return in
 }
 
 // removal returns a ledger entry that removes the people in a lab's class who have left, or aren't in the roster.
-func (r *courseRoster) removal(class *roster.Roster) ledger.Entry {
-	isEnrolled := r.members(class)
+// Someone who is only missing from the newest export stays if the lab's history has a grade for them.
+func (r *courseRoster) removal(class *roster.Roster, h *history) ledger.Entry {
+	isEnrolled, hasLeft := r.members(class), r.leavers(class)
 	var e ledger.Entry
 	for _, s := range class.Students {
-		if !isEnrolled[s] {
+		if !isEnrolled[s] || (hasLeft[s] && h.Students[s.ID].Grade == nil) {
 			e.Removed = append(e.Removed, s.Refs()...)
 		}
 	}
@@ -147,17 +208,17 @@ func (r *courseRoster) spendFreeDays(lab string, b *GradeBook) {
 	used := make(map[*roster.Student]int)
 	unsettled := make(map[*roster.Student]bool)
 	for _, g := range b.Students {
-		unsettled[g.student] = g.Verdict == verdict.Ungraded || (g.inDoubt && b.folder.course.hasLatePenalty())
+		isOpen := g.Verdict == verdict.Ungraded && !g.Excused
+		unsettled[g.student] = isOpen || (g.inDoubt && b.folder.course.hasLatePenalty())
 		used[g.student] = g.freeDaysUsed
 	}
-	for i := range r.list.Rows {
-		row := &r.list.Rows[i]
+	for _, row := range r.rows() {
 		s := b.folder.StudentOf(&row.Person)
 		start := b.folder.course.startingBalance(s)
 		row.FreeDays = new(start.Left - used[s])
 		row.TotalFreeDays = start.Total
 		if unsettled[s] {
-			r.inDoubtIn[i] = lab
+			r.inDoubtIn[row] = lab
 		}
 	}
 }
@@ -173,43 +234,48 @@ func (c *courseRoster) dropConfirmed(r *review) {
 	})
 }
 
-// gradesIn returns the final points in a lab, by the IDs that the roster gives to the students.
-func (r *courseRoster) gradesIn(b *GradeBook) map[string]float64 {
+// gradesIn returns the grades in a lab, by the IDs that the roster gives to the students.
+func (r *courseRoster) gradesIn(b *GradeBook) map[string]*Grade {
 	grades := make(map[*roster.Student]*Grade)
 	for _, g := range b.Students {
 		grades[g.student] = g
 	}
 
-	points := make(map[string]float64)
+	byID := make(map[string]*Grade)
 	for _, s := range r.class.Students {
-		if g := grades[b.folder.StudentOf(&s.Ref)]; g != nil && g.Verdict != verdict.Ungraded {
-			points[s.ID] = g.Final
+		if g := grades[b.folder.StudentOf(&s.Ref)]; g != nil && (g.Verdict != verdict.Ungraded || g.Excused) {
+			byID[s.ID] = g
 		}
 	}
-	return points
+	return byID
 }
 
 // table returns the rows of the semester's table, after all labs were graded.
 func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
 	left := make(map[string]*int) // by Person.Key
 	hasFreeDays := false
-	for _, row := range r.list.Rows {
+	for _, row := range r.rows() {
 		left[row.Key()] = row.FreeDays
 		hasFreeDays = hasFreeDays || isPositive(row.FreeDays) || isPositive(row.TotalFreeDays)
 	}
 	// Until a lab has been graded, only the students who are granted other days have a number.
 	hasFreeDays = hasFreeDays && !slices.Contains(slices.Collect(maps.Values(left)), nil)
 
-	isEnrolled := r.members(r.class)
+	isEnrolled, hasLeft := r.members(r.class), r.leavers(r.class)
 	for _, s := range r.class.Students {
 		if !isEnrolled[s] {
 			continue
 		}
 		row := &semester.Student{ID: s.ID, Name: s.Name, Email: s.Email, Grades: make(map[string]float64)}
 		for _, lab := range labs {
-			if points, ok := lab.points[s.ID]; ok {
-				row.Grades[lab.files.Name] = points
+			if g := lab.grades[s.ID]; g != nil && g.Excused {
+				row.Excused = append(row.Excused, lab.files.Name)
+			} else if g != nil {
+				row.Grades[lab.files.Name] = g.Final
 			}
+		}
+		if hasLeft[s] && len(row.Grades) == 0 {
+			continue
 		}
 		if hasFreeDays {
 			row.FreeDays = left[s.Ref.Key()]

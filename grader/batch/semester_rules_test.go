@@ -197,8 +197,6 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"semester.toml": ">>[Students.bob]\npoints = 0"}, "Write students"},
 		{files{"lab1": "DELETE", "lab2": "DELETE", "ada/raft/raft.go": "x"}, "is a folder of submissions and not a course"},
 		{files{"lab2/history.json": `{"format": 1, "lab": "lab1", "students": {}}`}, "If you copied that lab"},
-		{files{"lab1/book.csv": canvasExport, "lab1/week2/book.csv": canvasExport + "0"}, "Keep only the newer one"},
-		{files{"lab1/book.csv": canvasExport, "lab1/book (1).csv": canvasExport + "0"}, "lab1/book (1).csv"},
 		{files{"lab1/a.csv": moodleExport, "lab1/week1/b.csv": moodleExport + "0"}, "is the newer worksheet"},
 		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
 		{files{"lab1/history.json": `{"format": 3}`}, "a newer version"},
@@ -373,6 +371,11 @@ func TestCourseKeepsTheGradeOfATeammateWhoStays(t *testing.T) {
 
 			c.edit(map[string]string{"roster.csv": regexp.MustCompile(`.*MARK\n`).ReplaceAllString(roster, "")})
 			o = c.grade()
+			if name == "an export" { // the course's history still has her row
+				c.expectTable(o, "bob,100,100,2")
+				c.expectQuestion(o, "")
+				return
+			}
 			c.expectQuestion(o, "holds back the grades of bob.")
 			c.expectQuestion(o, `If nobody is affected: --confirm 'lab1/`)
 		})
@@ -381,7 +384,8 @@ func TestCourseKeepsTheGradeOfATeammateWhoStays(t *testing.T) {
 
 func TestCourseListsANewTimeThatCostsOnlyFreeDays(t *testing.T) {
 	c := newTestCourse(t)
-	worksheet := "Identifier,Full name,Email address,Grade,Last modified (submission)\nParticipant 501,Ada,ada@example.org,,"
+	worksheet := "Identifier,Full name,Email address,Maximum Grade,Grade,Last modified (submission)\n" +
+		"Participant 501,Ada,ada@example.org,100,,"
 	c.edit(map[string]string{"lab1/week1": "DELETE", "lab1/week1/worksheet.csv": worksheet + "1 October 2026 8:00 PM",
 		"lab1/week1/Ada_501_assignsubmission_file/lab.zip": string(submissionZip(t, "++++"))})
 	c.grade()
@@ -506,9 +510,6 @@ func TestCourseUploadsOnlyCalculatedGrades(t *testing.T) {
 	}
 	expect(c.grade(func(_ *Options, r *semester.Request) { r.ReplaceGrades = true }), "Bob,813,bob,A,70\n", false)
 	expect(c.grade(), "", true)
-	if summary := c.read(c.out, semester.SummaryFile); !strings.Contains(summary, "ada: the export has EX") {
-		t.Errorf("expected a note about the excused student, got:\n%s", summary)
-	}
 
 	c.edit(map[string]string{"lab1/grade.toml": due})
 	expect(c.grade(), "Bob,813,bob,A,100\n", false)

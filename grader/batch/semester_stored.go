@@ -1,12 +1,14 @@
 package batch
 
-// This file reads the history.json that any release has stored in a course.
+// This file reads the files history.json that any release has stored in a course. The one at the top of the course has
+// only format 1, and releases up to 0.15 wrote none. A lab's has these formats:
 //
 //   - Format 1 (release 0.12) lacks the times of the attempts, and the free days that a grade uses. Its gradings are
 //     only in the results folder, and the lab has a file grade.lock instead of the folder .gradings.
 //   - Format 2 is the current one. Its number also keeps release 0.12 from replacing the stored grades.
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -25,33 +27,51 @@ import (
 // historyFormat is the version of a history's JSON form.
 const historyFormat = 2
 
-// readHistory reads a lab's history, however an editor or Git has saved it. If there is none yet, it returns an empty
-// one.
+// courseHistoryFormat is the version of a courseHistory's JSON form.
+const courseHistoryFormat = 1
+
+// readHistory reads a lab's history. If there is none yet, it returns an empty one.
 func readHistory(path string) (*history, error) {
+	h := &history{Students: make(map[string]studentHistory)}
+	return h, decodeHistory(path, historyFormat, h)
+}
+
+// readCourseHistory reads the history at the top of a course. If there is none yet, it returns an empty one.
+func readCourseHistory(path string) (*courseHistory, error) {
+	h := &courseHistory{Format: courseHistoryFormat, Students: make(map[string]canvasStudent)}
+	return h, decodeHistory(path, courseHistoryFormat, h)
+}
+
+// decodeHistory reads a history into h, however an editor or Git has saved it. A missing file is no error.
+func decodeHistory(path string, newestFormat int, h any) error {
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return &history{Students: make(map[string]studentHistory)}, nil
+		return nil
 	} else if err != nil {
-		return nil, i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", path, intake.Cause(err))
+		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", path, intake.Cause(err))
 	}
 
-	var h history
+	var head struct {
+		Format   int
+		Students *struct{}
+	}
 	text, err := textfile.Decode(data)
 	if err == nil {
-		err = json.Unmarshal([]byte(textfile.Clean(text)), &h)
+		data = []byte(textfile.Clean(text))
+		err = cmp.Or(json.Unmarshal(data, &head), json.Unmarshal(data, h))
 	}
-	if err == nil && (h.Format < 1 || h.Students == nil) {
+	if err == nil && (head.Format < 1 || head.Students == nil) {
 		err = i18n.Errorf("it lacks the keys format and students", "缺少 format 和 students")
 	}
 	switch {
-	case h.Format > historyFormat:
-		return nil, i18n.Errorf("a newer version of grade wrote %s. Use that version", "%s 由更新版本的 grade 写出。请使用那个版本", path)
+	case head.Format > newestFormat:
+		return i18n.Errorf("a newer version of grade wrote %s. Use that version", "%s 由更新版本的 grade 写出。请使用那个版本", path)
 	case err != nil:
-		return nil, i18n.Errorf(
+		return i18n.Errorf(
 			"%s is damaged: %v. If it has a merge conflict, take either side, and grade again. Otherwise restore it from Git or a backup",
 			"%s 已损坏：%v。如果其中有合并冲突，请任选一方的版本，再重新评分；否则请从 Git 或备份中恢复", path, err)
 	}
-	return &h, nil
+	return nil
 }
 
 // exists reports whether the history was read from a file, or has recorded grades since.

@@ -12,21 +12,16 @@ import (
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
-// checkExports returns an error if a student is in two of a lab's exported grade books, and their order is unknown. An
-// upload that is based on the older one would overwrite the grades that were entered since. Only Moodle's worksheets
-// may repeat a student, because each download needs the submission times in its own.
-func checkExports(books []*roster.Book) error {
+// checkWorksheets returns an error if a student is in two of a lab's worksheets from Moodle, and their order is unknown.
+// An upload that is based on the older one would overwrite the grades that were entered since. Each download needs the
+// submission times in its own worksheet, so only the worksheets of different downloads may repeat a student.
+func checkWorksheets(books []*roster.Book) error {
+	books = slices.DeleteFunc(slices.Clone(books), func(b *roster.Book) bool { return b.Book.System != lms.Moodle })
 	for i, a := range books {
 		for _, b := range books[:i] {
-			system := a.Book.System
 			isInBoth := func(s *roster.Student) bool { return s != nil && !s.Removed && slices.Contains(b.Students, s) }
 			x, y := downloadOf(a.Source), downloadOf(b.Source)
-			switch {
-			case system != b.Book.System || !slices.ContainsFunc(a.Students, isInBoth):
-			case system == lms.Canvas:
-				return i18n.Errorf("%s and %s are exports of the same students' grades. Keep only the newer one",
-					"%s 和 %s 是同一批学生的成绩册。请只保留较新的一份", a.Source, b.Source)
-			case system == lms.Moodle && (x == "" || y == "" || x == y):
+			if (x == "" || y == "" || x == y) && slices.ContainsFunc(a.Students, isInBoth) {
 				return i18n.Errorf(
 					"nothing shows whether %s or %s is the newer worksheet. Give each its own numbered folder, such as week1 and week2",
 					"看不出 %s 和 %s 哪一份评分表较新。请把它们分别放进带编号的文件夹，例如 week1 和 week2", a.Source, b.Source)

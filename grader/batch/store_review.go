@@ -40,6 +40,9 @@ type reviewState struct {
 
 	// Uploads contains the grades that were exported for this student so far, for upload to a system such as Canvas.
 	Uploads uploadHistory `json:"uploads,omitempty"`
+
+	// Reports describes the last report that was written for upload to each system.
+	Reports map[lms.System]writtenReport `json:"reports,omitempty"`
 }
 
 func (s *Store) reviewStatesFile() string { return filepath.Join(s.dir, "highest.json") }
@@ -67,11 +70,19 @@ func (s *Store) writeReviewStates(all map[string]reviewState) error {
 
 // A writtenGrade is a grade that the grader wrote into a file for upload to Canvas or Moodle.
 type writtenGrade struct {
-	Points float64 `json:"points"` // scaled to the assignment's maximum in the LMS
+	Points  float64 `json:"points"`            // scaled to the assignment's maximum in the LMS
+	Excused bool    `json:"excused,omitempty"` // the file had EX instead of Points
 	// Export is a hash of the exported grade book that the upload file was based on, or "" if there was no export.
 	Export string `json:"export,omitempty"`
 	// Assignment is the result of assignmentKey. It is "" if the assignment is unknown.
 	Assignment string `json:"assignment,omitempty"`
+}
+
+// A writtenReport is a student's feedback in an archive for upload.
+type writtenReport struct {
+	Hash string `json:"hash"` // the result of reportHash
+	// Export is that of the grade that accompanies the report. It is "" once the report counts as delivered.
+	Export string `json:"export,omitempty"`
 }
 
 // An uploadHistory lists the grades that were written for one student, for each LMS, from oldest to newest.

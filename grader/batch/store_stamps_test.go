@@ -167,7 +167,7 @@ func TestStampsNoticeEachInput(t *testing.T) {
 // A stamp covers the exported fields of a grade by itself, but someone has to decide about each other field.
 func TestStampsKnowAllFieldsOfAGrade(t *testing.T) {
 	for typ, known := range map[reflect.Type]string{
-		reflect.TypeFor[Grade](): "deductedDays teamSteps rejectedAttempt partsNotDue excused record " + // in addGrade
+		reflect.TypeFor[Grade](): "deductedDays teamSteps rejectedAttempt partsNotDue lmsScale record " + // in addGrade
 			"lab course extraTests " + // follow from the settings and the record
 			"replayTest interviewPage " + // in stepResult
 			"previousFinal " + // in classStep

@@ -30,7 +30,7 @@ func (u *uploader) checkUnknownGroups() {
 			"有些文件似乎以小组命名，但这些学生既没有文件也没有小组"),
 		i18n.New("Add a roster with the columns name and team", "请添加带有 name 和 team 两列的学生名单"),
 		func(g *Grade) string {
-			if s := g.student; g.Path != "" || s.Team != "" || s.Numbers[lms.Canvas] == "" {
+			if s := g.student; g.Path != "" || u.folder.excusedInLMS[s] || s.Left || s.Team != "" || s.Numbers[lms.Canvas] == "" {
 				return ""
 			}
 			return string(lms.Canvas)
@@ -50,10 +50,12 @@ func (u *uploader) checkGroupGrades(rows []StudentChange) {
 		after[s.ID] = "-" // the student should have no grade yet
 	}
 	for _, s := range rows {
-		if s.Outcome != lms.Kept {
-			after[s.ID] = s.New
-		} else if !s.IsExcused() && s.Old != "N/A" { // a group's grade doesn't reach these members
-			after[s.ID] = normalizeGrade(s.Old)
+		cell := s.New
+		if s.Outcome == lms.Kept {
+			cell = normalizeGrade(s.Old)
+		}
+		if cell != lms.ExcusedCell && cell != "N/A" { // a group's grade doesn't reach these members
+			after[s.ID] = cell
 		}
 	}
 	u.noteAssumption("one-grade-per-group",
@@ -104,6 +106,7 @@ func (u *uploader) checkAssignment(file *Upload) {
 
 // namesColumn reports whether a column in Canvas's grade book, such as "Raft lab (77)", is certainly the assignment
 // that is being graded. It is not enough that the column mentions the lab's name, as "Raft paper questions (70)" does.
+// `lab` is the name of the tests, or "".
 func (c *Course) namesColumn(column, lab string) bool {
 	i := strings.LastIndexAny(column, "(（")
 	if i < 0 {
@@ -115,17 +118,9 @@ func (c *Course) namesColumn(column, lab string) bool {
 	if c.Assignment != "" {
 		return slices.Contains([]string{name, number, name + number}, table.Fold(c.Assignment))
 	}
-	defaults := []string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}
-	return slices.Contains(defaults, name)
-}
-
-// noteExcused marks the grades of the students whom the export of the grade book excuses.
-func (u *uploader) noteExcused() {
-	for _, d := range u.drafts[lms.Canvas] {
-		for i, s := range d.book.students {
-			if g := u.grades[s]; g != nil && d.file.Changes[i].IsExcused() {
-				g.excused = true
-			}
-		}
+	defaults := []string{table.Fold(c.Title), table.Fold(c.labFolder)}
+	if lab != "" {
+		defaults = append(defaults, table.Fold(lab), table.Fold(lab+" lab"), table.Fold(lab+" 实验"))
 	}
+	return slices.Contains(defaults, name)
 }

@@ -1,8 +1,8 @@
 package batch
 
 // This file writes the CSV files with which the instructor uploads the grades to a learning management system (LMS),
-// either Canvas or Moodle. It fills in the grade books that the instructor exported from the LMS, or creates a new
-// grade book if there is no export.
+// either Canvas or Moodle. It fills in the grade books that the instructor exported from the LMS. Without an
+// export there is no upload, because only the export has the assignment's maximum, and the grades that must stay.
 //
 // The uploads are drafted with all grades, because some questions are about the files as a whole. They are written only
 // after the last question, without the rows that any question puts in doubt.
@@ -19,7 +19,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
@@ -41,17 +40,17 @@ func (u *Upload) Counts() (added, changed, kept, same int) {
 // checkUpload returns an error if the grades could not be uploaded, for example because a student who submitted would
 // get no points. The slice `books` contains only the newly passed grade books, not those that the results folder
 // already has.
-func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *grader.Lab) (err error) {
+func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course) (err error) {
 	for _, book := range books {
 		if !slices.Contains(uploadSystems, book.System) {
 			continue
 		}
 		noGrades := make([]*lms.Grade, len(book.People()))
-		_, err := book.Upload(course.Assignment, course.assignmentNames(lab.Name), noGrades, false)
+		_, err := book.Upload(course.Assignment, noGrades, false)
 		var choose *lms.ColumnError
 		switch {
 		case errors.As(err, &choose) && choose.Wanted == "":
-			// It is unclear which column is the assignment. The grading can go on, and Report mentions the problem.
+			// The course file chooses no column. The grading can go on, and Report guesses one, or asks.
 		case err != nil:
 			return i18n.Errorf("%s: %v", "%s：%v", book.System, err)
 		}
@@ -62,10 +61,6 @@ func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *
 	}
 	return err
 }
-
-// assignmentNames returns the column names under which a grade book may list the assignment. They are used if the
-// course file doesn't set "assignment".
-func (c *Course) assignmentNames(lab string) []string { return []string{c.Title, lab} }
 
 // An uploader builds the CSV files with grades for an LMS. It lives for one call of the function Report.
 type uploader struct {
@@ -83,9 +78,10 @@ type uploader struct {
 	// in `edited` and `unexplained` ("85 ≠ 80"), and replaces the grades in `overwritten` ("85 → 80").
 	edited, unexplained, overwritten map[*roster.Student]string
 	// keptPoints has the points from earlier uploads that stay in the LMS, although the student now has no submission.
-	keptPoints map[bookRow]float64
-	reopened   map[*roster.Student]string // the grades that are left out, because they would use up an attempt in Moodle
-	oldReports map[*roster.Student]string // the changed grades whose comment in Moodle has an earlier report
+	keptPoints    map[bookRow]float64
+	reopened      map[*roster.Student]string // the grades that are left out, because they would use up an attempt in Moodle
+	gradedExcused map[*roster.Student]string // the LMS that may have a grade for an excused student, and has no EX
+	oldReports    map[*roster.Student]string // the changed grades whose comment in Moodle has an earlier report
 
 	notDue     map[*roster.Student]bool   // the students who get no 0 yet, because they can still submit
 	earlyZeros map[*roster.Student]string // the LMS in which such a student may have a 0 from an earlier upload
@@ -94,9 +90,10 @@ type uploader struct {
 
 // A draft is the upload for one grade book, before the rows in doubt are held back.
 type draft struct {
-	book   lmsBook
-	grades []*lms.Grade // by the book's rows; nil for a row to leave out
-	file   *Upload
+	book       lmsBook
+	assignment string       // the result of assignmentIn
+	grades     []*lms.Grade // by the book's rows; nil for a row to leave out
+	file       *Upload
 }
 
 // draftUploads drafts the upload files for Canvas and Moodle, and asks the questions about them.
@@ -110,6 +107,7 @@ func (r *review) draftUploads(past *pastBook, now time.Time) *uploader {
 		reopened: make(map[*roster.Student]string), oldReports: make(map[*roster.Student]string),
 		unexplained: make(map[*roster.Student]string), earlyZeros: make(map[*roster.Student]string),
 		notDue: make(map[*roster.Student]bool), released: make(map[*roster.Student]bool),
+		gradedExcused: make(map[*roster.Student]string),
 	}
 	for _, g := range r.Students {
 		u.grades[g.student] = g
@@ -146,7 +144,8 @@ func (u *uploader) draftedRows(system lms.System) (all []StudentChange) {
 // write writes the upload files without the rows in doubt, and deletes the outdated files. It sets u.Uploads and
 // u.Waiting, and adds the written grades to u.states. No question may be asked afterwards.
 func (u *uploader) write() error {
-	u.getsReport = make(map[bookRow]bool)
+	u.getsReport, u.hasReport = make(map[bookRow]bool), make(map[bookRow]bool)
+	u.keepReports()
 	for _, system := range uploadSystems {
 		if u.drafts[system] != nil {
 			u.addUploads(system)
@@ -218,16 +217,14 @@ func (u *uploader) draftFiles(system lms.System, matchErr error) (complete bool)
 	name := uploadStem(system) + ".csv"
 	books := booksOf(u.folder.Roster, system)
 	if books == nil {
-		b := u.createBook(system)
-		if b.students == nil {
-			return true
-		}
-		books = []lmsBook{b}
+		u.noteMissingExport(system)
+		return true
 	}
 
 	complete = true
 	for i, b := range books {
-		grades, err := u.decideGrades(b)
+		assignment := u.folder.assignmentIn(b.export)
+		grades, err := u.decideGrades(b, assignment)
 		err = cmp.Or(err, matchErr)
 		if err != nil && i == 0 {
 			u.askAboutClass(i18n.Sprintf("%s was not written: %v", "未能生成 %s：%v", name, err))
@@ -239,10 +236,11 @@ func (u *uploader) draftFiles(system lms.System, matchErr error) (complete bool)
 			continue
 		}
 
-		d := &draft{book: b, grades: grades, file: u.buildFile(b, grades)}
+		d := &draft{book: b, assignment: assignment, grades: grades}
+		d.file = u.buildFile(d)
 		u.drafts[system] = append(u.drafts[system], d)
 		u.findOldReports(d)
-		if b.isExported() && system == lms.Canvas {
+		if system == lms.Canvas {
 			u.checkAssignment(d.file)
 		}
 	}
@@ -256,7 +254,8 @@ func (u *uploader) addUploads(system lms.System) {
 	refilled := false
 	for _, d := range u.drafts[system] {
 		u.holdBack(d)
-		file := u.buildFile(d.book, d.grades)
+		file := u.buildFile(d)
+		u.decideReports(d.book, file)
 		refilled = u.record(d.book, file) || refilled
 		all = addUpload(all, file, stem)
 
@@ -266,16 +265,15 @@ func (u *uploader) addUploads(system lms.System) {
 				d.grades[i] = nil
 			}
 		}
-		if file := u.buildFile(d.book, d.grades); file.Students != nil {
+		if file := u.buildFile(d); file.Students != nil {
 			selected = addUpload(selected, file, stem+"-selected")
 		}
 	}
 
-	newest := u.drafts[system][0].book
-	if refilled || (newest.isExported() && !newest.inLastInput) {
+	if refilled || !u.drafts[system][0].book.export.InLast {
 		u.Notes = append(u.Notes, oldExportNotes[system])
 	}
-	u.notePoints(all[0], newest.isExported())
+	u.notePoints(all[0])
 	u.Uploads = slices.Concat(u.Uploads, all, selected)
 }
 
@@ -291,27 +289,19 @@ var oldExportNotes = map[lms.System]i18n.Text{
 		"没有新的评分表，而 Moodle 会跳过在它下载之后得到过成绩或反馈的学生。如果你上传过之前的文件，请重新下载提交和评分表"),
 }
 
-// createBook returns a new grade book with the students who submitted through an LMS. It has no students if the LMS
-// was not used, or if the download contains no user IDs.
-func (u *uploader) createBook(system lms.System) (b lmsBook) {
-	var people []lms.Person
-	byNumber := make(map[string]*roster.Student)
-	for _, g := range u.Students {
-		// The attempt that counts may be an emailed or repacked file, so also look at the others.
-		usedSystem := g.System == system ||
-			slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
-		if number := g.student.Numbers[system]; usedSystem && number != "" {
-			people = append(people, lms.Person{ID: g.ID, Name: g.Name, Email: g.Email, Number: number})
-			byNumber[number] = cmp.Or(byNumber[number], g.student)
-		}
+// noteMissingExport explains why there is no upload, if students submitted through an LMS.
+func (u *uploader) noteMissingExport(system lms.System) {
+	isFromSystem := func(a *roster.Attempt) bool { return a.System == system }
+	if slices.ContainsFunc(u.Students, func(g *Grade) bool { return slices.ContainsFunc(g.student.Attempts, isFromSystem) }) {
+		u.Notes = append(u.Notes, missingExportNotes[system])
 	}
+}
 
-	c := u.folder.course
-	b.GradeBook = lms.NewGradeBook(system, cmp.Or(c.Assignment, c.Title, u.Lab), people)
-	for _, p := range b.People() {
-		b.students = append(b.students, byNumber[p.Number])
-	}
-	return b
+var missingExportNotes = map[lms.System]i18n.Text{
+	lms.Canvas: i18n.New("To get a file of grades for Canvas, add the export of its grade book",
+		"要得到可上传到 Canvas 的成绩文件，请添加从 Canvas 导出的成绩册"),
+	lms.Moodle: i18n.New("To get a file of grades for Moodle, add the assignment's grading worksheet",
+		"要得到可上传到 Moodle 的成绩文件，请添加这项作业的评分表"),
 }
 
 // addUpload adds `file` to a list of upload files. If a listed file has the same header, the new rows are merged into
@@ -337,21 +327,26 @@ func addUpload(all []*Upload, file *Upload, stem string) []*Upload {
 var uploadHead = regexp.MustCompile(`^.*\n(Points Possible,.*\n)?`)
 
 // decideGrades returns the grade to upload for each row of the grade book b, or nil for the rows to leave out.
-func (u *uploader) decideGrades(b lmsBook) ([]*lms.Grade, error) {
-	c := u.folder.course
+func (u *uploader) decideGrades(b lmsBook, assignment string) ([]*lms.Grade, error) {
 	grades := make([]*lms.Grade, len(b.students))
 	for i, s := range b.students {
 		// If the grader itself failed, the student is not at fault, so upload no grade instead of 0.
-		if g := u.grades[s]; g != nil && g.Verdict != verdict.Ungraded {
+		if g := u.grades[s]; g != nil && g.Verdict != verdict.Ungraded && !s.Left {
 			// Submitted makes the old grade replaceable. decideZero clears it where necessary.
 			grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: true, Number: s.Numbers[b.System]}
+			grades[i].Excused = g.Excused
 		}
 	}
 
 	// A trial upload compares the new grades with the export.
-	trial, err := b.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
+	trial, err := b.Upload(assignment, grades, false)
 	if err != nil {
 		return nil, err
+	}
+	if trial.Max <= 0 {
+		return nil, i18n.Errorf(
+			"the grade book doesn't say how many points the assignment has. Set its points in %s, and export it again",
+			"成绩册没有说明作业的满分。请在 %s 里设置满分，再重新导出", b.System)
 	}
 	u.dropRepeatedRows(b, trial.Changes, grades)
 	statuses := roster.WorksheetColumn(b.GradeBook, "Status")
@@ -406,17 +401,17 @@ func normalizeGrade(cell string) string {
 	return cell
 }
 
-// buildFile returns the upload file with the result of decideGrades.
-func (u *uploader) buildFile(b lmsBook, grades []*lms.Grade) *Upload {
-	c := u.folder.course
-	book := withOffsets(*b.GradeBook, c.zone)
-	out, _ := book.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false) // the trial upload has succeeded
+// buildFile returns the upload file with a draft's grades.
+func (u *uploader) buildFile(d *draft) *Upload {
+	b := d.book
+	book := withOffsets(*b.GradeBook, u.folder.course.zone)
+	out, _ := book.Upload(d.assignment, d.grades, false) // the trial upload has succeeded
 
 	file := &Upload{System: b.System, Upload: *out}
 	for i, change := range out.Changes {
 		if s := b.students[i]; change.Outcome != "" {
-			file.Students = append(file.Students,
-				StudentChange{ID: s.ID, Change: change, Nothing: !u.grades[s].hasWork(), Doubted: u.released[s]})
+			isZero := !u.grades[s].hasWork() && !u.grades[s].Excused
+			file.Students = append(file.Students, StudentChange{ID: s.ID, Change: change, Nothing: isZero, Doubted: u.released[s]})
 		}
 	}
 	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })
@@ -440,7 +435,7 @@ func withOffsets(book lms.GradeBook, zone *time.Location) *lms.GradeBook {
 	return &book
 }
 
-// record adds the grades in an upload file to the histories, and decides who gets a report. It returns true if an
+// record adds the grades in an upload file to the histories. It returns true if an
 // earlier batch already wrote different grades into the same export b. The instructor probably uploaded those grades,
 // so b no longer shows what the LMS contains.
 func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
@@ -455,34 +450,21 @@ func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
 		if change.Outcome != "" {
 			differs = h.add(b, assignmentKey(b.System, file.Assignment, s), change) || differs
 		}
-
-		// A report would contradict a grade that stays. A student without a submission needs a report only in Moodle,
-		// where it replaces the report on points that were uploaded earlier.
-		hasNewGrade := change.Outcome != "" && change.Outcome != lms.Kept
-		needsReport := u.grades[s].Path != "" || (b.System == lms.Moodle && h.hasPoints(b.System))
-		row := bookRow{s, b.System}
-		u.getsReport[row] = u.getsReport[row] || (hasNewGrade && needsReport)
 	}
 	return filled && differs
 }
 
-// notePoints adds a note if the assignment's maximum points in the LMS are unknown, or differ from the lab's maximum.
-// It also adds a note if the upload will create a new assignment.
-func (b *GradeBook) notePoints(file *Upload, exported bool) {
-	switch {
-	case len(b.Students) == 0:
-	case file.Max > 0 && file.Max != b.Students[0].Max:
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"%s gives %s points for this assignment, so the grades are scaled from %s points",
-			"%s 中这项作业的满分是 %s 分，所以成绩已从 %s 分按比例换算", file.System, formatNumber(file.Max), formatNumber(b.Students[0].Max)))
-	case file.Max == 0 && exported:
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"The grade book of %s doesn't say how many points the assignment has. The grades are out of %s",
-			"%s 的成绩册没有说明作业的满分。这些成绩的满分是 %s 分", file.System, formatNumber(b.Students[0].Max)))
+// notePoints tells the instructor and the students if the assignment's maximum in the LMS differs from the lab's.
+func (b *GradeBook) notePoints(file *Upload) {
+	if len(b.Students) == 0 || file.Max == b.Students[0].Max {
+		return
 	}
-	if !exported && file.System == lms.Canvas {
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"Canvas will create a new assignment %q from %s. To fill an existing one, add the exported grade book",
-			"Canvas 会用 %[2]s 新建一项作业 %[1]q。要写入已有的作业，请添加导出的成绩册", file.Assignment, "grades-canvas.csv"))
+	b.Notes = append(b.Notes, i18n.Sprintf(
+		"%s gives %s points for this assignment, so the grades are scaled from %s points",
+		"%s 中这项作业的满分是 %s 分，所以成绩已从 %s 分按比例换算", file.System, formatNumber(file.Max), formatNumber(b.Students[0].Max)))
+	for _, g := range b.Students {
+		if g.student.Numbers[file.System] != "" {
+			g.lmsScale = lmsScale{file.System, file.Max}
+		}
 	}
 }

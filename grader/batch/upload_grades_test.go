@@ -76,7 +76,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	o := mockOptions(t, out)
 	class, err := course.FindStudents(args)
 	if err == nil {
-		err = checkUpload(course.buildRoster(ledger.Log{class.trialEntry()}, nil), class.Books, course, o.Lab)
+		err = checkUpload(course.buildRoster(ledger.Log{class.trialEntry()}, nil), class.Books, course)
 	}
 	if err != nil {
 		return "error: " + strings.ReplaceAll(err.Error(), filepath.Dir(args[0])+string(filepath.Separator), "") + "\n"
@@ -95,6 +95,10 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 
 	var s strings.Builder
 	for _, g := range b.Students {
+		if g.Excused {
+			fmt.Fprintf(&s, "%s: %s, excused\n", g.ID, g.Name)
+			continue
+		}
 		fmt.Fprintf(&s, "%s: %s, %s, %g points", g.ID, g.Name, g.Verdict, g.Final)
 		if !g.Submitted.IsZero() {
 			fmt.Fprintf(&s, ", %s, %d days late", g.Submitted.Format(time.RFC3339), g.LateDays)

@@ -31,6 +31,22 @@ func assignmentKey(system lms.System, column string, s *roster.Student) string {
 // numberedColumn matches a header such as "Raft lab (77)", and captures the name and the number.
 var numberedColumn = regexp.MustCompile(`^(.*)[(（](\d+)[)）]$`)
 
+// cell returns the grade as the upload file had it.
+func (w writtenGrade) cell() string {
+	if w.Excused {
+		return lms.ExcusedCell
+	}
+	return formatNumber(w.Points)
+}
+
+// isShownAs reports whether a cell of a grade book has this grade.
+func (w writtenGrade) isShownAs(system lms.System, cell string) bool {
+	if w.Excused {
+		return strings.EqualFold(cell, lms.ExcusedCell)
+	}
+	return cellEquals(system, cell, w.Points)
+}
+
 // isFor reports whether the grade is known to have been written for the given assignment. An assignment in Canvas keeps
 // its number when it is renamed, but has none in the upload file that creates it.
 func (w writtenGrade) isFor(assignment string) bool {
@@ -70,7 +86,7 @@ const (
 // the text of that grade.
 func (h uploadHistory) provenance(b lmsBook, assignment, cell string) provenance {
 	all := h[b.System]
-	matches := func(w writtenGrade) bool { return w.mayBeFor(assignment) && cellEquals(b.System, cell, w.Points) }
+	matches := func(w writtenGrade) bool { return w.mayBeFor(assignment) && w.isShownAs(b.System, cell) }
 	filledEarlierExport := func(w writtenGrade) bool { return w.Export != "" && w.Export != b.exportID }
 
 	switch {
@@ -92,7 +108,7 @@ func (h uploadHistory) wroteRecently(b lmsBook, assignment, cell string) bool {
 		i--
 	}
 	return slices.ContainsFunc(all[i:], func(w writtenGrade) bool {
-		return w.isFor(assignment) && cellEquals(b.System, cell, w.Points)
+		return w.isFor(assignment) && w.isShownAs(b.System, cell)
 	})
 }
 
@@ -100,7 +116,7 @@ func (h uploadHistory) wroteRecently(b lmsBook, assignment, cell string) bool {
 // 50, and a 0 was uploaded since. Or b shows 8, which is an uploaded 7.5 after rounding, and the new grade is 8.2.
 func (h uploadHistory) mayDiffer(b lmsBook, change lms.Change) bool {
 	return slices.ContainsFunc(h[b.System][h.lastBefore(b):], func(w writtenGrade) bool {
-		return formatNumber(w.Points) != change.New && (w.Export == b.exportID || cellEquals(b.System, change.Old, w.Points))
+		return w.cell() != change.New && (w.Export == b.exportID || w.isShownAs(b.System, change.Old))
 	})
 }
 
@@ -108,7 +124,7 @@ func (h uploadHistory) mayDiffer(b lmsBook, change lms.Change) bool {
 // b.
 func (h uploadHistory) mayBeInLMS(b lmsBook, cell string) (points []float64) {
 	all := h[b.System]
-	if i := slices.IndexFunc(all, func(w writtenGrade) bool { return cellEquals(b.System, cell, w.Points) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(w writtenGrade) bool { return w.isShownAs(b.System, cell) }); i >= 0 {
 		points = append(points, all[i].Points)
 	}
 	// An export can't show a grade that was written into it.
@@ -120,7 +136,7 @@ func (h uploadHistory) mayBeInLMS(b lmsBook, cell string) (points []float64) {
 
 // contains reports whether any upload file had the grade that a cell of the grade book shows.
 func (h uploadHistory) contains(system lms.System, cell string) bool {
-	return slices.ContainsFunc(h[system], func(w writtenGrade) bool { return cellEquals(system, cell, w.Points) })
+	return slices.ContainsFunc(h[system], func(w writtenGrade) bool { return w.isShownAs(system, cell) })
 }
 
 // hasPoints reports whether any upload file had a grade other than 0.
@@ -143,16 +159,18 @@ func (h uploadHistory) lastBefore(b lmsBook) int {
 // differs from the previous one in the history.
 func (h uploadHistory) add(b lmsBook, assignment string, change lms.Change) (differs bool) {
 	all := h[b.System]
-	if i := h.lastBefore(b); i > 0 && all[i].mayBeFor(assignment) && cellEquals(b.System, change.Old, all[i].Points) {
+	if i := h.lastBefore(b); i > 0 && all[i].mayBeFor(assignment) && all[i].isShownAs(b.System, change.Old) {
 		// The export contains the grade all[i], so that grade was uploaded. Forget the older grades. If an older value
 		// such as 0 reappears later, someone entered it by hand.
 		all = all[i:]
 	}
 
 	points, err := strconv.ParseFloat(change.New, 64)
-	if err == nil && change.Outcome != lms.Kept {
-		differs = len(all) == 0 || all[len(all)-1].Points != points
-		all = slices.Compact(append(all, writtenGrade{points, b.exportID, assignment}))
+	excuses := change.New == lms.ExcusedCell && change.HasRow()
+	if (err == nil || excuses) && change.Outcome != lms.Kept {
+		w := writtenGrade{Points: points, Excused: excuses, Export: b.exportID, Assignment: assignment}
+		differs = len(all) == 0 || all[len(all)-1].cell() != w.cell()
+		all = slices.Compact(append(all, w))
 	}
 	if all != nil {
 		h[b.System] = all

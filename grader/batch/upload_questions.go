@@ -40,6 +40,10 @@ func (u *uploader) checkOldGrades() {
 		i18n.New("If you uploaded it, delete their grades in the grade book, and export it again",
 			"如果已经上传，请在成绩册里删除他们的成绩，再重新导出"),
 		func(g *Grade) string { return u.earlyZeros[g.student] })
+	u.noteAssumption("graded-excused",
+		i18n.New("These students are excused, but may have a grade in the grade book", "这些学生已免修，但成绩册里可能有他们的成绩"),
+		i18n.New("Delete or exclude their grades there, and export it again", "请在成绩册里删除或排除他们的成绩，再重新导出"),
+		func(g *Grade) string { return u.gradedExcused[g.student] })
 	u.noteAssumption("reopened",
 		i18n.New("Moodle has reopened the attempt, so the upload leaves out the grade", "Moodle 重新开放了提交，所以上传文件不含该成绩"),
 		i18n.New("To grade the new, empty attempt with it: --replace-grades=STUDENTS",
@@ -51,8 +55,8 @@ func (u *uploader) checkOldGrades() {
 		func(g *Grade) string { return u.oldReports[g.student] })
 }
 
-// checkOmittedGrades lists two kinds of students for whom the upload files of an LMS have no new grade: those who lost
-// their submission after an upload gave them points, and those whose files in the download have no user ID.
+// checkOmittedGrades lists the students who lost their submission after an upload gave them points, and for whom the
+// upload files of an LMS have no new grade.
 func (u *uploader) checkOmittedGrades(system lms.System) {
 	uploaded := make(map[string]bool)
 	for _, s := range u.draftedRows(system) {
@@ -68,7 +72,7 @@ func (u *uploader) checkOmittedGrades(system lms.System) {
 	for _, id := range slices.Sorted(maps.Keys(u.histories)) {
 		written := u.histories[id][system]
 		s := students[id]
-		hasNothing := s == nil || (!s.Removed && len(s.Attempts) == 0 && u.edited[s] == "")
+		hasNothing := s == nil || (!s.Removed && !s.Left && !u.folder.isExcused(s) && len(s.Attempts) == 0 && u.edited[s] == "")
 		points, inExport := u.keptPoints[bookRow{s, system}]
 		if !inExport && !uploaded[id] && hasNothing && len(written) > 0 {
 			points = written[len(written)-1].Points
@@ -88,13 +92,4 @@ func (u *uploader) checkOmittedGrades(system lms.System) {
 				"如果成绩仍然保留，请在成绩册里改正，或把它替换为 0 分：--replace-grades=STUDENTS",
 			system, strings.Join(stale, ", ")).Add(u.confirmHint(ids...)))
 	}
-
-	if len(u.folder.Books) > 0 {
-		return // checkUnmatched lists the students who are in no exported grade book
-	}
-	u.noteAssumption("no-user-id",
-		i18n.Sprintf("No upload file has these grades, because the download from %s has no user IDs for them",
-			"%s 的下载文件里没有这些学生的用户编号，所以上传文件里没有他们的成绩", system),
-		i18n.New("Add the exported grade book", "请添加导出的成绩册"),
-		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool { return a.System == system && !uploaded[g.ID] }))
 }

@@ -27,6 +27,7 @@ type labPlay struct {
 	previous *labPlay
 
 	appeals    map[*lmsUser]int    // the points in the course file
+	excuses    map[*lmsUser]bool   // in the course file
 	extensions map[*lmsUser]int    // in days
 	edits      map[*lmsUser]string // the grades that a teacher has typed
 	comments   map[*lmsUser]string // the comments that a teacher has written
@@ -155,7 +156,7 @@ func (p *labPlay) submit(u *lmsUser) {
 // change makes something happen between two uploads.
 func (p *labPlay) change() {
 	u := p.anyUser()
-	switch p.random.IntN(11) {
+	switch p.random.IntN(12) {
 	case 0, 1:
 		p.submit(u)
 	case 2, 3:
@@ -183,6 +184,12 @@ func (p *labPlay) change() {
 			p.submit(u)
 			p.untimed, p.mayAsk[u.id] = u, true
 			p.Logf("%s has no time", u.name())
+		}
+	case 11:
+		if p.edits[u] == "" {
+			p.excuses[u] = true
+			p.mayAsk[u.id] = p.mayAsk[u.id] || p.system == "moodle" // which may have our grade, and has no EX
+			p.Logf("%s is excused in the course file", u.name())
 		}
 	}
 }
@@ -267,7 +274,9 @@ func (p *labPlay) writeSettings() {
 		p.number, p.zone, p.due.Format(time.DateOnly))
 	settings += fmt.Sprintf("late = {per_day = 10, free_days = %d}\n", p.freeDays)
 	for _, u := range p.users {
-		if points, ok := p.appeals[u]; ok {
+		if p.excuses[u] {
+			settings += fmt.Sprintf("students.%q = {excused = true, reason = 'ill'}\n", u.name())
+		} else if points, ok := p.appeals[u]; ok {
 			settings += fmt.Sprintf("students.%q = {points = %d, reason = 'appeal'}\n", u.name(), points)
 		}
 		// A mistake in the extensions lowers a grade for a while, or leaves a wrong 0.
@@ -318,7 +327,7 @@ func (p *labPlay) upload() {
 	}
 }
 
-func (p *labPlay) isExcused(u *lmsUser) bool { return p.edits[u] == "EX" }
+func (p *labPlay) isExcused(u *lmsUser) bool { return p.edits[u] == "EX" || p.excuses[u] }
 
 // freeDaysOf returns the free late days with which a student starts the lab.
 func (p *labPlay) freeDaysOf(u *lmsUser) int {
@@ -367,6 +376,11 @@ func (p *labPlay) points(u *lmsUser) float64 {
 }
 
 func (p *labPlay) rightGrade(u *lmsUser) string {
+	if p.excuses[u] && p.system == "canvas" {
+		return cmp.Or(p.edits[u], "EX")
+	} else if p.excuses[u] {
+		return p.edits[u]
+	}
 	if _, hasAppeal := p.appeals[u]; u.work == nil && !hasAppeal && p.now.Before(p.lastFreeMoment(u)) {
 		if p.automatic[u] && u.grade == "0" {
 			return "0" // Canvas's policy has decided that
@@ -414,14 +428,14 @@ var reportedPoints = regexp.MustCompile(`([\d.]+) of 100 points`)
 // checkReport checks that the student's newest report explains the grade. isNew tells whether it came in this round.
 func (p *labPlay) checkReport(u *lmsUser, isNew bool) {
 	if len(u.reports) == 0 {
-		if u.work != nil && p.edits[u] == "" {
+		if u.work != nil && p.edits[u] == "" && !p.excuses[u] {
 			p.Errorf("report: %s has none", u.name())
 		}
 		return
 	}
 	report := u.reports[len(u.reports)-1]
 	isPersonal := p.ownerOf(report) != nil
-	if p.edits[u] != "" {
+	if p.edits[u] != "" || p.excuses[u] {
 		if isNew && isPersonal {
 			p.Errorf("report: %s gets one, although the grade %s stays", u.name(), u.grade)
 		}

@@ -17,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 )
 
-var uploadSeeds = flag.Int("uploads", 40, "play the rounds of uploads with this many seeds; with -short, a fifth of them")
+var uploadSeeds = flag.Int("uploads", 60, "play the rounds of uploads with this many seeds; with -short, a fifth of them")
 
 // TestUploadRounds checks what the LMS has after each upload of an instructor who passes no flag. An upload undoes no
 // edit, and delivers no wrong grade. Every grade and report is right, was edited by hand, or belongs to a student whom
@@ -110,6 +110,7 @@ func (p *uploadPlay) addLab() {
 		lmsClass: &lmsClass{T: p.t}, uploadPlay: p, number: len(p.labs) + 1,
 		appeals: make(map[*lmsUser]int), edits: make(map[*lmsUser]string), comments: make(map[*lmsUser]string),
 		best: make(map[*lmsUser]float64), extensions: make(map[*lmsUser]int), automatic: make(map[*lmsUser]bool),
+		excuses: make(map[*lmsUser]bool),
 	}
 	lab.due = time.Date(2026, 10, 1+2*len(p.labs), 23, 59, 0, 0, p.location(p.zone))
 	if p.labs != nil {

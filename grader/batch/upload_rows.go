@@ -24,6 +24,8 @@ func (u *uploader) decideRow(b lmsBook, s *roster.Student, grade *lms.Grade, old
 	h := u.histories[s.ID]
 	hasWork := u.grades[s].hasWork()
 	switch {
+	case grade.Excused:
+		return u.decideExcused(b, s, grade, old)
 	case !hasWork && u.now.Before(u.folder.lastFreeMoment(s)) && !u.selected[s]:
 		return u.postponeZero(b, s, grade, old)
 	case old.status.IsReopened() && !u.selected[s]:
@@ -37,6 +39,21 @@ func (u *uploader) decideRow(b lmsBook, s *roster.Student, grade *lms.Grade, old
 	case !hasWork:
 		return u.decideZero(b, s, grade, old)
 	case old.Outcome == lms.Kept && !old.Final:
+		grade.Replace = u.decideReplacement(b, s, old)
+	}
+	return grade
+}
+
+// decideExcused returns the row for an excused student, or nil. Only Canvas has a grade for that, and an upload can't
+// delete a grade in Moodle.
+func (u *uploader) decideExcused(b lmsBook, s *roster.Student, grade *lms.Grade, old oldGrade) *lms.Grade {
+	if b.System != lms.Canvas {
+		if old.Outcome == lms.Kept || u.histories[s.ID].mayBeInLMS(b, old.Old) != nil {
+			u.gradedExcused[s] = string(b.System)
+		}
+		return nil
+	}
+	if old.Outcome == lms.Kept && !old.Final {
 		grade.Replace = u.decideReplacement(b, s, old)
 	}
 	return grade

@@ -5,9 +5,11 @@ package batch
 //   - The first releases kept no histories of uploads in highest.json. They are rebuilt from the last two grade books.
 //   - Later histories can lack writtenGrade.Assignment.
 //   - Releases up to 0.13 uploaded reports to Moodle as comments, which a new grade doesn't replace.
+//   - Releases up to 0.15 didn't record which reports they wrote for upload.
 
 import (
 	"regexp"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
@@ -42,6 +44,19 @@ func importUploads(histories map[string]uploadHistory, past *pastBook) {
 			h.add(b, "", s.Change)
 		}
 	}
+}
+
+// hadSameReport reports whether a release that recorded no reports has written g's for upload, before the export b. It
+// can't tell if the report has had secrets, which may have been revealed since.
+func (u *uploader) hadSameReport(b lmsBook, g *Grade) bool {
+	c := u.folder.course
+	isEarlier := func(w writtenGrade) bool { return w.Export != b.exportID }
+	if u.past == nil || c.Feedback.Hidden != nil || c.hidesSeeds() || !slices.ContainsFunc(u.histories[g.ID][b.System], isEarlier) {
+		return false
+	}
+	return slices.ContainsFunc(u.past.Students, func(was pastGrade) bool {
+		return was.ID == g.ID && was.Key == g.Key && was.Final == g.Final
+	})
 }
 
 // findOldReports adds the grades that a draft changes to u.oldReports, if their comment in Moodle has a report.

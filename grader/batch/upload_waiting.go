@@ -13,7 +13,8 @@ import (
 func (u *uploader) holdBack(d *draft) {
 	for i, s := range d.book.students {
 		change := d.file.Changes[i]
-		if !u.inDoubt[s] || change.Outcome == "" || change.Outcome == lms.Kept {
+		staysExcused := change.New == lms.ExcusedCell && !change.HasRow()
+		if !u.inDoubt[s] || change.Outcome == "" || change.Outcome == lms.Kept || staysExcused {
 			continue // the upload neither changes this grade nor sends a report on it
 		}
 		if u.past.hasDoubtedRow(d.book.System, s.ID, change) {

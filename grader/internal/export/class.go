@@ -20,6 +20,7 @@ import (
 type Class struct {
 	Lang, Title   string
 	Graded, Full  int       // the numbers of students with test results, and with full points
+	Excused       int       // the number of students who are in no statistic
 	Median, Max   float64   // the median of the final points, and the points available
 	Scores        []Bar     // a histogram of the final points, in steps of 10 %
 	Help          []Row     // the students who may need help, lowest points first
@@ -30,6 +31,9 @@ type Class struct {
 	Notes         []string
 	Unresolved    []string // the open questions: grades that may be wrong until the instructor has checked them
 }
+
+// Counted returns the number of students who aren't excused.
+func (c *Class) Counted() int { return len(c.Students) - c.Excused }
 
 // Bar is one bar of a chart. Its length is the fraction N/Of, where both fields count students.
 type Bar struct {
@@ -111,6 +115,7 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 		r := s.row()
 		c.Students = append(c.Students, r)
 		if s.Excused {
+			c.Excused++
 			continue
 		}
 
@@ -185,7 +190,7 @@ func (s *Sheet) row() Row {
 	}
 	if s.Excused {
 		r.Verdict, r.HasNoPoints = s.tr("excused", "免修"), true
-		r.Reason = s.tr("The grade book has EX, so the student is left out of the statistics.", "成绩册里是 EX，所以不计入任何统计。")
+		r.Reason = s.tr("The student is left out of the statistics.", "不计入任何统计。")
 	}
 	return r
 }
@@ -315,7 +320,7 @@ type classTexts struct {
 	Lecture, Mistakes, Mistake, Watch, Help     string
 	HelpWhy, Tests, Test, Passed, Changes       string
 	Better, Worse, Student, Points, Reason, All string
-	Interview, Verdict                          string
+	Interview, Verdict, Excused                 string
 	Unresolved, UnresolvedWhy, Notes, Hardest   string
 }
 
@@ -328,7 +333,7 @@ var classEnglish = classTexts{
 	Tests: "Tests", Test: "Test", Passed: "Passed", Changes: "Changes since the last batch",
 	Better: "Better", Worse: "Worse",
 	Student: "Student", Points: "Points", Reason: "Reason", All: "All students",
-	Verdict: "Result", Interview: "Questions",
+	Verdict: "Result", Interview: "Questions", Excused: "Excused",
 	Unresolved: "Open questions", UnresolvedWhy: "Check these before you publish the grades.",
 	Notes: "Notes", Hardest: "lowest pass rate:",
 }
@@ -339,7 +344,7 @@ var classChinese = classTexts{
 	Help: "需要帮助的学生", HelpWhy: "没有结果，或者扣分前的得分不到一半的学生",
 	Tests: "测试", Test: "测试", Passed: "通过", Changes: "与上次批次相比", Better: "提高", Worse: "下降",
 	Student: "学生", Points: "分数", Reason: "原因", All: "全部学生",
-	Verdict: "结果", Interview: "面谈题目",
+	Verdict: "结果", Interview: "面谈题目", Excused: "免修",
 	Unresolved: "待核对的问题", UnresolvedWhy: "公布成绩之前，请先核对这些问题。",
 	Notes: "提示", Hardest: "最低通过率：",
 }

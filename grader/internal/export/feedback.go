@@ -106,13 +106,16 @@ func WriteFeedbackPage(w io.Writer, assignment string, s *Sheet, replay *report.
 func (s *Sheet) feedbackPage() *feedbackPage {
 	page := &feedbackPage{Sheet: s, Heading: s.feedbackHeading()}
 	if s.Excused {
-		page.Score = s.tr("You are excused from this assignment.", "你已免修这次作业。")
+		page.Score = ExcusedNotice().In(s.Lang)
 	} else if s.State != Ungraded {
 		page.Score = s.formatScore()
 		if s.LateDays > 0 {
 			page.Calculation = []string{LateDeduction(s.Points, s.LateDays).In(s.Lang)}
 		}
 		page.Calculation = append(page.Calculation, s.Steps...)
+		if s.Scaled != "" {
+			page.Calculation = append(page.Calculation, s.Scaled)
+		}
 	}
 	page.Columns = []string{partHeading.In(s.Lang), testsHeading.In(s.Lang), pointsHeading.In(s.Lang)}
 	if s.State == Rejected && !s.Excused {

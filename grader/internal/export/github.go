@@ -153,7 +153,10 @@ func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 	}
 
 	p := &limitedPage{maxBytes: room, truncationNote: "\n" + tooLong.In(c.Lang) + "\n"}
-	count := i18n.Sprintf("Students: %d", "学生：%d 名", len(sheets)).In(c.Lang)
+	count := i18n.Sprintf("Students: %d", "学生：%d 名", len(sheets)-c.Excused).In(c.Lang)
+	if c.Excused > 0 {
+		count += i18n.Sprintf(", and %d excused", "，另有 %d 名免修", c.Excused).In(c.Lang)
+	}
 	p.put("# " + escapeMarkdown(c.Title) + "\n\n" + count + "\n\n")
 	t := classTextsIn(c.Lang)
 	if len(c.Unresolved) > 0 {

@@ -183,7 +183,9 @@ func (s *Sheet) properties() *properties {
 	if s.LateDays > 0 {
 		p.Property = append(p.Property, property{"lateDays", fmt.Sprint(s.LateDays)})
 	}
-	if s.State != Ungraded {
+	if s.Excused {
+		p.Property[0] = property{"excused", "true"} // instead of the points
+	} else if s.State != Ungraded {
 		p.Property = append(p.Property, property{"final", formatPoints(s.Final)})
 	}
 	for _, f := range s.Facts {

@@ -21,7 +21,9 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	p := &limitedPage{maxBytes: room, truncationNote: "\n" + tooLong.In(s.Lang) + "\n"}
 	p.put("# " + escapeMarkdown(s.feedbackHeading()) + "\n\n")
 
-	if s.State != Ungraded {
+	if s.Excused {
+		p.put("**" + ExcusedNotice().In(s.Lang) + "**\n\n")
+	} else if s.State != Ungraded {
 		p.put("**" + s.formatScore() + "**")
 		if s.LateDays > 0 {
 			p.put(" (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")")

@@ -92,6 +92,8 @@ type Sheet struct {
 	Further []string
 	// Steps are the lines of the calculation that leads from Points to Final, in the language Lang.
 	Steps []string
+	// Scaled converts Final to the maximum in the LMS. It is a sentence in the language Lang, or "".
+	Scaled string `json:"-"`
 	// Secret is true while students must not see the tests that are marked Hidden.
 	Secret bool
 	Facts  []Fact // the versions, hashes and seeds needed to repeat the grading
@@ -135,6 +137,11 @@ func LateDeduction(points float64, days int) i18n.Text {
 		en = "%s before the deduction for %d late day"
 	}
 	return i18n.Sprintf(en, "扣除迟交 %[2]d 天之前为 %[1]s 分", formatPoints(points), days)
+}
+
+// ExcusedNotice returns the sentence that an excused student's feedback has instead of the points.
+func ExcusedNotice() i18n.Text {
+	return i18n.New("You are excused from this assignment.", "你已免修这次作业。")
 }
 
 // A Test is one test of a Sheet.

@@ -186,6 +186,8 @@ type Table struct {
 	// KeyColumn names the column that identifies the students in a roster file: "student", "login", "number" or
 	// "email". It is "" if there is no such column.
 	KeyColumn string `json:"keyColumn,omitempty"`
+	// Assignment is the header of the lab's column in an export from Canvas, if a course has chosen it.
+	Assignment string `json:"assignment,omitempty"`
 	// UploadOnly means that the grade book only serves as a template for uploading grades, and enrolls no students.
 	UploadOnly bool `json:"uploadOnly,omitempty"`
 	// List means that Source is a roster file, which the instructor can correct by passing an edited version.
@@ -203,13 +205,14 @@ type Table struct {
 	hash string // caches Hash; "" before the first call
 }
 
-// Hash returns a hash of the table's contents, ignoring Source, List, UnusedColumns and Doubts. The result is cached,
-// so the table must not change afterwards.
+// Hash returns a hash of the table's contents, ignoring Source, List, Assignment, UnusedColumns and Doubts. The result
+// is cached, so the table must not change afterwards.
 func (t *Table) Hash() string {
 	if t.hash == "" {
 		contents := *t
 		contents.Source = ""
 		contents.List = false
+		contents.Assignment = ""
 		contents.UnusedColumns = nil
 		contents.Doubts = nil
 		t.hash = Hash(encode(contents))

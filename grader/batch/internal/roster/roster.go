@@ -70,6 +70,7 @@ type Student struct {
 	Ref             ledger.Person         // identifies the student in a ledger entry, such as a removal
 	Joined          []ledger.Person       // the Ref of each account that Options.Same joins
 	Removed         bool
+	Left            bool     // missing from a course's newest export, but keeps a grade; set by the course, not by Build
 	Restored        bool     // the student was removed, and the latest input files enrolled them again
 	InLast          bool     // the latest input files name the student, or contain a submission for them
 	LastSubmissions []string // the hashes of the student's submissions in the latest input files

@@ -380,7 +380,7 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 	var all []string
 	var points []float64
 	for _, g := range book.Students {
-		if g.Verdict != verdict.Ungraded {
+		if g.Verdict != verdict.Ungraded && !g.Excused {
 			all = append(all, fmt.Sprint(displayName(book, g.ID), " ", wording.Number(g.Final)))
 			points = append(points, g.Final)
 		}
@@ -403,7 +403,10 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 // printChanges lists the grades that the command changed, with the reasons. If brief is set, it lists at most
 // maxListed raised grades. Lowered and removed grades are always listed.
 func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief bool) {
-	points := func(x float64, none bool) string {
+	points := func(x float64, none, isExcused bool) string {
+		if isExcused {
+			return c.Tr("excused", "免修")
+		}
 		if none {
 			return c.Tr("no grade", "没有成绩")
 		}
@@ -421,14 +424,14 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), total)
 	rises := 0
 	for _, g := range s.Changes {
-		if brief && !g.Gone && g.After >= g.Before {
+		if brief && !g.Gone && !g.Excused && g.After >= g.Before {
 			rises++
 			if rises > maxListed {
 				continue
 			}
 		}
 		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n",
-			displayName(book, g.Student), points(g.Before, g.New), points(g.After, g.Gone),
+			displayName(book, g.Student), points(g.Before, g.New, g.WasExcused), points(g.After, g.Gone, g.Excused),
 			session.Printable(g.Reason.In(c.Lang)))
 	}
 
@@ -571,14 +574,25 @@ func (c *Commands) printResults(book *batch.GradeBook, s *batch.Summary, class *
 		verdict.Graded, verdict.Nothing, verdict.Unreadable, verdict.TooBig, verdict.Refused, verdict.NoBuild,
 		verdict.SlowBuild, verdict.TooSlow, verdict.OutOfSpace, verdict.Crashed, verdict.Ungraded,
 	}
+	excused := make(map[verdict.Verdict]int)
+	total := 0
+	for _, g := range book.Students {
+		if g.Excused {
+			excused[g.Verdict]++
+			total++
+		}
+	}
 	for _, v := range verdicts {
-		if n := s.Verdicts[v]; n > 0 {
+		if n := s.Verdicts[v] - excused[v]; n > 0 {
 			line := fmt.Sprintf("  %5d  %s", n, v.Text().In(c.Lang))
 			if v != verdict.Graded {
-				line += c.Tr(": ", "：") + namesWithVerdict(book, v)
+				line += c.Tr(": ", "：") + namesWhere(book, func(g *batch.Grade) bool { return g.Verdict == v && !g.Excused })
 			}
 			fmt.Fprintln(c.Stdout, line)
 		}
+	}
+	if total > 0 {
+		c.Print("  %5d  excused: %s\n", "  %5d  免修：%s\n", total, namesWhere(book, func(g *batch.Grade) bool { return g.Excused }))
 	}
 	fmt.Fprintln(c.Stdout)
 
@@ -609,11 +623,11 @@ func gradeOf(book *batch.GradeBook, id string) *batch.Grade {
 	return nil
 }
 
-// namesWithVerdict returns a comma-separated list of the first maxListed students whose verdict is v.
-func namesWithVerdict(book *batch.GradeBook, v verdict.Verdict) string {
+// namesWhere returns a comma-separated list of the first maxListed students whose grades satisfy a predicate.
+func namesWhere(book *batch.GradeBook, applies func(*batch.Grade) bool) string {
 	var list []string
 	for _, g := range book.Students {
-		if g.Verdict == v {
+		if applies(g) {
 			list = append(list, displayName(book, g.ID))
 		}
 	}

@@ -213,6 +213,19 @@ func replacesGrades(r *semester.Request, lab string) bool {
 
 // printLab prints the part of a run's outcome that concerns one lab.
 func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, graded gradedLab, replaceGrades bool) {
+	if lab.NoNews {
+		unused := ""
+		if n := len(graded.book.Class.Unused); n > 0 { // they may be new, although they change no grade
+			unused = c.Tr(" (files not used: %d, see batch.json)", "（没有使用的文件：%d 个，见 batch.json）", n)
+		}
+		c.Print("== %s: nothing has changed%s\n", "== %s：没有变化%s\n", session.Printable(lab.Name), unused)
+		return
+	}
+	if !lab.Started && lab.Changes == nil {
+		c.Print("== %s: no submissions, so nobody has a grade\n", "== %s：没有提交，所以没有人有成绩\n", session.Printable(lab.Name))
+		return
+	}
+
 	title := lab.Name
 	if lab.Downloads != nil {
 		title += " (" + strings.Join(lab.Downloads, ", ") + ")"
@@ -221,10 +234,7 @@ func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, grade
 
 	if !lab.Started {
 		c.Print("No submissions, so nobody has a grade.\n", "没有提交，所以没有人有成绩。\n")
-		if lab.Changes != nil {
-			c.Print("Withdrawn grades: %d\n", "撤回的成绩：%d 个\n", len(lab.Changes))
-		}
-		fmt.Fprintln(c.Stdout)
+		c.Print("Withdrawn grades: %d\n\n", "撤回的成绩：%d 个\n\n", len(lab.Changes))
 		return
 	}
 
@@ -243,11 +253,10 @@ func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, grade
 func (c *Commands) printCourseSteps(t *courseTarget, r *semester.Request, o *semester.Outcome, labs map[string]gradedLab) {
 	for _, lab := range o.Labs {
 		dir, graded := filepath.Join(t.out, lab.Name), labs[lab.Name]
-		if lab.SameUploads {
+		if lab.SameUploads && !lab.NoNews {
 			c.printNoUpload(dir, lab.Name, graded.book, replacesGrades(r, lab.Name))
 		}
-		// A resubmission changes the feedback even if the grade stays the same.
-		if lab.Started && (!lab.SameUploads || graded.summary.Graded > 0) {
+		if lab.Started {
 			c.printUploadSteps(dir, graded.book)
 		}
 	}

@@ -1,6 +1,7 @@
 package lms
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -36,25 +37,104 @@ func (e *ColumnError) Message() i18n.Text {
 		return i18n.Sprintf("the grade book has no assignment %q. It has: %s", "成绩册里没有作业 %q，只有：%s", e.Wanted, list)
 	}
 	return i18n.Sprintf(
-		"can't tell which assignment gets the grades. The grade book has: %s. Choose one in the course file, such as assignment = %q. "+
+		`can't tell which assignment gets the grades. The grade book has: %s. Write assignment = "NAME" into the course file. `+
 			"If yours is missing, publish it in Canvas, remove all filters, and export the grade book again",
-		"无法确定成绩属于哪项作业。成绩册里有：%s。请在课程文件里选择一项，例如 assignment = %q。如果缺少你的作业，请在 Canvas 里发布它，取消所有筛选，再重新导出成绩册",
-		list, e.Assignments[0])
+		`无法确定成绩属于哪项作业。成绩册里有：%s。请在课程文件里写上 assignment = "名称"。`+
+			"如果缺少你的作业，请在 Canvas 里发布它，取消所有筛选，再重新导出成绩册", list)
 }
 
 // assignmentColumn matches the header of an assignment in Canvas, such as "Raft lab (77)". It captures the name and
 // the number.
 var assignmentColumn = regexp.MustCompile(`^(.*?)\s*\((\d+)\)$`)
 
-// findGradeColumn returns the index of the column for the grades, or a *ColumnError.
-//
-// `assignment` is the name or number of a Canvas assignment. If it is "", the function tries the likely names in
-// `titles`, such as the lab's name, and accepts one that occurs in exactly one column header. As a last resort, it
-// accepts a grade book with a single assignment that has no grades yet.
-func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []string) (int, error) {
-	if g.generated && g.System == Canvas {
-		return len(t.Header) - 1, nil
+// AssignmentNumber returns "77" for the header "Raft lab (77)", and "" for a header without a number. An assignment keeps
+// its number when it is renamed.
+func AssignmentNumber(header string) string {
+	if m := assignmentColumn.FindStringSubmatch(norm.NFKC.String(header)); m != nil {
+		return m[2]
 	}
+	return ""
+}
+
+// Assignments lists the headers of the assignments in an export from Canvas.
+type Assignments []string
+
+// Assignments returns the columns that can receive grades. It is empty for systems other than Canvas.
+func (g *GradeBook) Assignments() (all Assignments) {
+	if g.System != Canvas {
+		return nil
+	}
+	t := g.table()
+	for i, h := range t.Header {
+		if AssignmentNumber(h) != "" && !isReadOnly(t, i) {
+			all = append(all, h)
+		}
+	}
+	return all
+}
+
+// only returns the header that satisfies a predicate, or "" unless exactly one does.
+func (all Assignments) only(fits func(header string) bool) string {
+	found := slices.DeleteFunc(slices.Clone(all), func(h string) bool { return !fits(h) })
+	if len(found) != 1 {
+		return ""
+	}
+	return found[0]
+}
+
+// Named returns the header of the assignment that the instructor has chosen, or "". It tries the whole header, then the
+// name or the number alone, and then a part of the name.
+func (all Assignments) Named(name string) string {
+	return cmp.Or(
+		all.only(func(h string) bool { return fold(h) == fold(name) }),
+		all.only(func(h string) bool { return slices.Contains(assignmentColumn.FindStringSubmatch(fold(h)), fold(name)) }),
+		all.Mentioning(name))
+}
+
+// Mentioning returns the header for the first of the titles that exactly one header contains, or "".
+func (all Assignments) Mentioning(titles ...string) string {
+	for _, title := range titles {
+		if header := all.only(func(h string) bool { return hasWords(fold(h), fold(title)) }); header != "" {
+			return header
+		}
+	}
+	return ""
+}
+
+// Same returns the header of the assignment that has the given header in another export, or "".
+func (all Assignments) Same(header string) string {
+	return all.only(func(h string) bool { return AssignmentNumber(h) == AssignmentNumber(header) })
+}
+
+// Ungraded returns the header of the only assignment in which nobody has a grade, or "".
+func (g *GradeBook) Ungraded() string {
+	people := g.People()
+	return g.Assignments().only(func(h string) bool {
+		col := slices.Index(g.Rows[0], h)
+		return !slices.ContainsFunc(people, func(p Person) bool { return p.cell(col) != "" && !isExcused(p.cell(col)) })
+	})
+}
+
+// Excused reports for each of g.People() whether Canvas excuses the student from the assignment with the given header.
+func (g *GradeBook) Excused(header string) (all []bool) {
+	col := slices.Index(g.Rows[0], header)
+	for _, p := range g.People() {
+		all = append(all, isExcused(p.cell(col)))
+	}
+	return all
+}
+
+// cell returns the text in a column of the person's row, or "" if col is negative.
+func (p *Person) cell(col int) string {
+	if col < 0 {
+		return ""
+	}
+	return table.Clean(p.row.Cells[col])
+}
+
+// findGradeColumn returns the index of the column for the grades, or a *ColumnError. For Canvas, `assignment` is the
+// argument of Assignments.Named.
+func (g *GradeBook) findGradeColumn(t *table.Table, assignment string) (int, error) {
 	if g.System != Canvas {
 		if col := t.Column("grade"); col >= 0 {
 			return col, nil
@@ -62,58 +142,11 @@ func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []
 		return 0, &ColumnError{Wanted: assignment}
 	}
 
-	var all []int
-	names := make(map[int]string)
-	var list []string
-	for i, h := range t.Header {
-		if assignmentColumn.MatchString(norm.NFKC.String(h)) && !isReadOnly(t, i) {
-			all = append(all, i)
-			list = append(list, h)
-			names[i] = norm.NFKC.String(h)
-		}
+	all := g.Assignments()
+	if header := all.Named(assignment); header != "" && assignment != "" {
+		return slices.Index(t.Header, header), nil
 	}
-
-	// only returns the column whose name satisfies a predicate. Its second result is false unless exactly one column
-	// does.
-	only := func(fits func(name string) bool) (int, bool) {
-		found := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return !fits(names[i]) })
-		if len(found) != 1 {
-			return 0, false
-		}
-		return found[0], true
-	}
-	contains := func(title string) func(string) bool {
-		return func(name string) bool { return hasWords(fold(name), fold(title)) }
-	}
-
-	if assignment != "" {
-		// Try the whole header, then the name or the number alone, and then a part of the name.
-		for _, fits := range []func(string) bool{
-			func(name string) bool { return fold(name) == fold(assignment) },
-			func(name string) bool {
-				return slices.Contains(assignmentColumn.FindStringSubmatch(fold(name)), fold(assignment))
-			},
-			contains(assignment),
-		} {
-			if i, ok := only(fits); ok {
-				return i, nil
-			}
-		}
-		return 0, &ColumnError{Wanted: assignment, Assignments: list}
-	}
-
-	for _, title := range titles {
-		if i, ok := only(contains(title)); ok {
-			return i, nil
-		}
-	}
-
-	if len(all) == 1 && !slices.ContainsFunc(t.Rows, func(r table.Row) bool {
-		return readPerson(g.System, t, r) != nil && table.Clean(r.Cells[all[0]]) != ""
-	}) {
-		return all[0], nil
-	}
-	return 0, &ColumnError{Assignments: list}
+	return 0, &ColumnError{Wanted: assignment, Assignments: all}
 }
 
 // fold normalizes case, spaces and full-width characters. Unlike table.Fold, it keeps punctuation.

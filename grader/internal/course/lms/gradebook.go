@@ -18,8 +18,6 @@ type GradeBook struct {
 	System System     `json:"system"`
 	Comma  string     `json:"comma"` // separates the columns
 	Rows   [][]string `json:"rows"`  // the first row is the header
-
-	generated bool // created by NewGradeBook instead of being exported
 }
 
 // Person is a student in a grade book.

@@ -1,6 +1,7 @@
 package lms
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 )
@@ -43,7 +44,7 @@ Participant 9812,Ada Lovelace,ada@x.edu,96.82,100,Yes,-
 	}
 
 	_, err := fill(parseGradeBook([]byte(canvas)), []string{"kv"}, make([]*Points, 2))
-	if err == nil || !strings.Contains(err.Error(), "The grade book has: Homework 1 (70), Raft lab (77). Choose one") {
+	if err == nil || !strings.Contains(err.Error(), "The grade book has: Homework 1 (70), Raft lab (77). Write") {
 		t.Error(err)
 	}
 
@@ -85,7 +86,7 @@ func fill(g *GradeBook, titles []string, points []*Points) ([]byte, error) {
 		}
 	}
 
-	u, err := g.Upload("", titles, grades, true)
+	u, err := g.Upload(cmp.Or(g.Assignments().Mentioning(titles...), g.Ungraded()), grades, true)
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/raftlab/raftlab/grader/internal/course/spreadsheet"
 	"github.com/raftlab/raftlab/grader/internal/course/table"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -21,11 +22,21 @@ import (
 // Points is a grade, out of a maximum.
 type Points struct{ Points, Max float64 }
 
+// ScaledTo returns the points out of another maximum, with the two decimals that an LMS keeps.
+func (p Points) ScaledTo(maxPoints float64) float64 {
+	x := p.Points
+	if maxPoints > 0 && p.Max > 0 {
+		x *= maxPoints / p.Max
+	}
+	return math.Round(x*100) / 100
+}
+
 // A Grade is the new grade of one student.
 type Grade struct {
 	Points
 	Submitted bool   // false if the student gets zero points for submitting nothing
 	Number    string // the student's user ID, used if the ID in the grade book is damaged
+	Excused   bool   // the student needn't do the assignment, so Points doesn't count
 	// Comment is ignored. Moodle imports every cell of its column of comments, which overwrites a teacher's comment.
 	Comment string
 	// Replace uploads the grade regardless of the student's old grade, even if the upload keeps other old grades.
@@ -47,7 +58,7 @@ type Change struct {
 	Outcome Outcome `json:"outcome"` // "" if the student has no new grade
 	Old     string  `json:"old,omitempty"`
 	New     string  `json:"new"`
-	// Final means that the old grade can't be replaced. That is the case if the student is excused, if the student was
+	// Final means that the old grade can't be replaced. That is the case if it is no number, if the student was
 	// graded by hand without a submission, or if Moodle locked the grade.
 	Final bool `json:"final,omitempty"`
 }
@@ -61,8 +72,10 @@ func (c Change) IsChanged() bool { return c.Outcome == Changed }
 // IsKept reports whether the old grade stays, although the new one is different.
 func (c Change) IsKept() bool { return c.Outcome == Kept }
 
-// IsExcused reports whether Canvas excuses the student from the assignment.
-func (c Change) IsExcused() bool { return strings.EqualFold(c.Old, "EX") }
+// ExcusedCell is the grade of a student whom Canvas excuses from an assignment.
+const ExcusedCell = "EX"
+
+func isExcused(cell string) bool { return strings.EqualFold(cell, ExcusedCell) }
 
 // IsResent reports whether the upload replaces a grade with the one that the export already shows.
 func (c Change) IsResent() bool {
@@ -82,38 +95,16 @@ type Upload struct {
 	Changes    []Change `json:"-"`          // in the order of GradeBook.People
 }
 
-// NewGradeBook creates a minimal grade book for the given people, without grades. The title is the assignment's name
-// in Canvas. The result is nil for systems other than Canvas and Moodle.
-func NewGradeBook(system System, title string, people []Person) *GradeBook {
-	g := &GradeBook{System: system, Comma: ",", generated: true}
-	switch system {
-	case Canvas:
-		g.Rows = [][]string{{"Student", "ID", "SIS User ID", "SIS Login ID", "Section", title}}
-		for _, p := range people {
-			g.Rows = append(g.Rows, []string{cmp.Or(p.Name, p.ID), p.Number, "", "", "", ""})
-		}
-	case Moodle:
-		g.Rows = [][]string{{"Identifier", "Full name", "Email address", "Grade", "Last modified (grade)"}}
-		for _, p := range people {
-			g.Rows = append(g.Rows, []string{"Participant " + p.Number, cmp.Or(p.Name, p.ID), p.Email, "", "-"})
-		}
-	default:
-		return nil
-	}
-	return g
-}
-
 // Upload returns a file with a row for each grade that is New or Changed, and the change for each student. It has no
 // other rows, because a row that is copied from the export undoes later edits, and in Canvas also grades the student's
 // group. The grades must be in the order of g.People(), and may be nil. They are scaled to the assignment's maximum
 // points in the grade book. Old grades stay unless `replace` is true.
 //
-// For Canvas, `assignment` selects the column by the assignment's name or number. If it is "", Upload looks for one of
-// the titles in the headers. If no single column fits, the error is a *ColumnError. The columns of other assignments
-// are left out, so that the upload can't reset them.
-func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, replace bool) (*Upload, error) {
+// For Canvas, `assignment` selects the column by the assignment's name or number. If no single column fits, the
+// error is a *ColumnError. The columns of other assignments are left out, so that the upload can't reset them.
+func (g *GradeBook) Upload(assignment string, grades []*Grade, replace bool) (*Upload, error) {
 	t := g.table()
-	col, err := g.findGradeColumn(t, assignment, titles)
+	col, err := g.findGradeColumn(t, assignment)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +119,7 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 	if k := slices.Index(out[0], ""); k >= 0 {
 		out[0][k] = "Section"
 	}
-	if g.System == Canvas && u.Max > 0 && !g.generated {
+	if g.System == Canvas && u.Max > 0 {
 		row := make([]string, len(t.Header))
 		row[max(t.Column("name"), t.Column("last"))] = "Points Possible"
 		row[col] = formatNumber(u.Max)
@@ -169,17 +160,15 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 
 // decideChange scales a grade to maxPoints, and decides whether it replaces the old grade in row.Cells[col].
 func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoints float64, replace bool) Change {
-	x := grade.Points.Points
-	if maxPoints > 0 && grade.Max > 0 {
-		x *= maxPoints / grade.Max
-	}
-	x = math.Round(x*100) / 100
-
+	x := grade.ScaledTo(maxPoints)
 	c := Change{Old: table.Clean(row.Cells[col]), New: formatNumber(x)}
 	old, isNumber := parsePoints(t, c.Old)
 	locked := slices.Contains([]string{"No", "否"}, t.Get(row, "open")) // Moodle's column "Grade can be changed"
 	scale := math.Pow10(exportedDecimals(t, row))
 	same := isNumber && math.Round(old*scale) == math.Round(x*scale)
+	if grade.Excused {
+		c.New, same = ExcusedCell, isExcused(c.Old)
+	}
 	switch {
 	case same && grade.Replace && !locked:
 		c.Outcome = Changed // the LMS may have another grade by now
@@ -189,7 +178,7 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 		c.Outcome, c.Final = Kept, true
 	case slices.Contains([]string{"", "-", "nan", "#n/a"}, strings.ToLower(c.Old)):
 		c.Outcome = New
-	case !isNumber || !grade.Submitted: // excused ("EX"), or graded by hand without a submission
+	case !isNumber || !grade.Submitted: // a letter, or graded by hand without a submission
 		c.Outcome, c.Final = Kept, true
 	case replace || grade.Replace:
 		c.Outcome = Changed
@@ -236,7 +225,7 @@ func (g *GradeBook) uploadRow(t *table.Table, col int, cells []string) []string 
 		case c.Key == "comments":
 			// Moodle exports comments without their HTML, and imports every cell of this column, even an empty one.
 		case i >= 0:
-			out = append(out, table.Safe(table.Clean(cells[i])))
+			out = append(out, spreadsheet.Escape(table.Clean(cells[i])))
 		case c.Key == "section": // Canvas rejects a grade book without this column
 			out = append(out, "")
 		}
@@ -253,7 +242,6 @@ func (g *GradeBook) readMaxPoints(t *table.Table, col int) (float64, error) {
 	var cells []string
 	name := t.Header[col]
 	switch {
-	case g.generated:
 	case g.System == Moodle && columnIndex(t, "Scale") >= 0:
 		return 0, i18n.Errorf(
 			"the assignment is graded with a scale, which is not supported. Set its grade type to Point, and download the worksheet again",

@@ -3,7 +3,9 @@
 //	course/
 //	  semester.toml     marks the course, and has the settings that all labs share
 //	  semester.lock     the versions of grade and Go that a CI job installs
-//	  roster.csv        the students
+//	  gradebook.csv     an export from Canvas, under any name: the students, and the grade book of every lab
+//	  roster.csv        the students, or their teams and other columns if there is an export
+//	  history.json      the order of the exports, and the students who have been in one
 //	  results/          the reports and the uploads, which Git ignores
 //	  .lock/            makes a second run wait for the first; Git ignores it too
 //	  lab3/

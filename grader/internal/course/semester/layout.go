@@ -16,8 +16,9 @@ import (
 // A Course lists the files of a course folder. All paths begin with Dir.
 type Course struct {
 	Dir    string
-	Roster string
-	Labs   []*Lab // sorted by name
+	Roster string   // "" if the exports from Canvas are the only list of students
+	Tables []string // the other tables directly in Dir, which must be such exports
+	Labs   []*Lab   // sorted by name
 	// SetAside lists the files and folders that don't count, because the instructor began their names with "_",
 	// and the folders of tests that no lab uses.
 	SetAside []string
@@ -32,6 +33,15 @@ type Lab struct {
 	Dir       string
 	Downloads []*Download // the oldest first
 	Tables    []string    // the tables directly in Dir
+}
+
+// AllTables returns the tables of the lab and of its downloads.
+func (l *Lab) AllTables() []string {
+	all := slices.Clone(l.Tables)
+	for _, d := range l.Downloads {
+		all = append(all, d.Tables...)
+	}
+	return all
 }
 
 // An entry is a file or a folder. For a symbolic link, it describes the target.
@@ -65,18 +75,25 @@ func Read(dir, results string) (*Course, error) {
 	}
 	c.SetAside = slices.DeleteFunc(c.SetAside, c.isUsedResource)
 
+	hasTables := func(l *Lab) bool { return len(l.AllTables()) > 0 }
 	switch {
-	case c.Roster == "":
-		return nil, i18n.Errorf(
-			"%s contains %s, so it is a course, but it has no roster.csv. Add one with a row for each student. "+
-				"If it is a folder of submissions, remove %[2]s from it",
-			"%s 里有 %s，所以它是一门课程，但缺少 roster.csv。请添加这个文件，每名学生一行。如果它是存放提交的文件夹，请把 %[2]s 移走",
-			Name(dir), SettingsFile)
+	case c.Roster == "" && c.Tables == nil && !slices.ContainsFunc(c.Labs, hasTables):
+		return nil, ErrNoRoster(dir)
 	case c.Labs == nil:
 		return nil, i18n.Errorf("%s has no lab. Add a folder with a course file, such as %s",
 			"%s 里没有实验。请添加含有课程文件的文件夹，例如 %s", Name(dir), filepath.Join(dir, "lab3", CourseFile))
 	}
 	return c, nil
+}
+
+// ErrNoRoster returns the error for a course that has no list of its students.
+func ErrNoRoster(dir string) error {
+	return i18n.Errorf(
+		"%s contains %s, so it is a course, but it has no roster.csv. Add one with a row for each student, "+
+			"or the export of Canvas's grade book. If it is a folder of submissions, remove %[2]s from it",
+		"%s 里有 %s，所以它是一门课程，但缺少 roster.csv。请添加这个文件，每名学生一行，或添加从 Canvas 导出的成绩册。"+
+			"如果它是存放提交的文件夹，请把 %[2]s 移走",
+		Name(dir), SettingsFile)
 }
 
 // list returns the entries of a folder that aren't ignored, in the order of CompareNames.
@@ -125,7 +142,7 @@ func (c *Course) add(e entry) error {
 		return ErrEmpty(e.path)
 	case e.isDir:
 		return errStray(e.path, i18n.Sprintf("a lab's folder must contain %s", "实验的文件夹里必须有 %s", CourseFile))
-	case e.name == SettingsFile || e.name == VersionsFile || isHandout(e.name):
+	case e.name == SettingsFile || e.name == VersionsFile || e.name == HistoryFile || isHandout(e.name):
 		return nil
 	case isRoster(e.name) && c.Roster != "":
 		return i18n.Errorf("there are two rosters, %s and %s. Keep one of them",
@@ -133,9 +150,17 @@ func (c *Course) add(e entry) error {
 	case isRoster(e.name):
 		c.Roster = e.path
 		return nil
+	case isTable(e.name) && !strings.HasPrefix(strings.ToLower(e.name), SettingsFile): // not semester.toml.txt
+		c.Tables = append(c.Tables, e.path)
+		return nil
 	}
-	return errStray(e.path, i18n.Sprintf("a course contains only %s, roster.csv and a folder for each lab",
-		"课程文件夹里只能有 %s、roster.csv 和各实验的文件夹", SettingsFile))
+	return ErrStrayInCourse(e.path)
+}
+
+// ErrStrayInCourse returns the error for a file that has no place at the top of a course.
+func ErrStrayInCourse(path string) error {
+	return errStray(path, i18n.Sprintf("a course contains only %s, roster.csv, exports from Canvas and a folder for each lab",
+		"课程文件夹里只能有 %s、roster.csv、从 Canvas 导出的成绩册和各实验的文件夹", SettingsFile))
 }
 
 func (c *Course) readLab(dir entry) (*Lab, error) {

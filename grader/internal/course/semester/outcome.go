@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -67,12 +68,14 @@ type LabOutcome struct {
 	SameUploads bool        `json:"sameUploads,omitempty"`
 	Kept        []KeptGrade `json:"kept,omitempty"`
 	Waiting     Waiting     `json:"waiting,omitzero"`
+	// NoNews means that the last run into the same results folder has already shown the lab's grades, notes and rows.
+	NoNews bool `json:"-"`
 	// LargeFiles can't be pushed. They change no grade, so they are no open question.
 	LargeFiles []LargeFile `json:"largeFiles,omitempty"`
 }
 
-// A KeptGrade is a student whom the upload leaves out, because the export of the grade book has another grade, such as
-// EX. Both grades are on the LMS's scale.
+// A KeptGrade is a student whom the upload leaves out, because the export of the grade book has another grade.
+// Both grades are on the LMS's scale.
 type KeptGrade struct {
 	Student string `json:"student"`
 	Old     string `json:"old"`
@@ -81,10 +84,13 @@ type KeptGrade struct {
 
 // A Change is the difference between a student's grade and the one in the lab's history. Nil stands for no grade.
 type Change struct {
-	Student string    `json:"student"`
-	Before  *float64  `json:"before"`
-	After   *float64  `json:"after"`
-	Reason  i18n.Text `json:"reason"`
+	Student string   `json:"student"`
+	Before  *float64 `json:"before"`
+	After   *float64 `json:"after"`
+	// WasExcused and Excused tell that Before or After is nil because the student is excused.
+	WasExcused bool      `json:"wasExcused,omitempty"`
+	Excused    bool      `json:"excused,omitempty"`
+	Reason     i18n.Text `json:"reason"`
 }
 
 // A Student is a row of the semester's table.
@@ -94,8 +100,12 @@ type Student struct {
 	Email string `json:"email,omitempty"`
 	// Grades has the final points by the lab's name. It lacks the labs in which the student has no grade.
 	Grades   map[string]float64 `json:"grades"`
+	Excused  []string           `json:"excused,omitempty"`      // the labs that the student needn't do
 	FreeDays *int               `json:"freeDaysLeft,omitempty"` // nil if the course grants no free late days
 }
+
+// ExcusedCell stands in a table of grades for the points of a student who needn't do a lab.
+const ExcusedCell = "excused"
 
 // Table returns the semester's grades with a header row, a row for each student, and a column for each lab. `format`
 // formats points. A missing grade is an empty cell, and so is a total that lacks the grade of a started lab.
@@ -115,6 +125,10 @@ func (o *Outcome) Table(format func(points float64) string) [][]string {
 		row := []string{s.ID, s.Name, s.Email}
 		sum, complete := 0.0, len(s.Grades) > 0
 		for _, lab := range o.Labs {
+			if slices.Contains(s.Excused, lab.Name) {
+				row = append(row, ExcusedCell)
+				continue
+			}
 			points, graded := s.Grades[lab.Name]
 			row = append(row, cellIf(graded, format(points)))
 			sum += points

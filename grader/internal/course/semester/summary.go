@@ -79,13 +79,16 @@ func (o *Outcome) writeKept(p *page) {
 	p.heading(i18n.Sprintf("Grades that the uploads leave out: %d", "上传文件不含的成绩：%d 个", len(items)))
 	p.list(items, "grade batch --json")
 	p.paragraph(i18n.New(
-		"The table below has the new grades, even for an excused student. "+
+		"The table below has the new grades. "+
 			"To replace a grade that no upload gave, add --replace-grades=LAB/STUDENT.",
-		"下面的表格里是新成绩，免交的学生也不例外。要替换不是由上传写入的成绩，请加上 --replace-grades=LAB/STUDENT。"))
+		"下面的表格里是新成绩。要替换不是由上传写入的成绩，请加上 --replace-grades=LAB/STUDENT。"))
 }
 
 func (o *Outcome) writeChanges(p *page) {
-	points := func(x *float64) i18n.Text {
+	points := func(x *float64, isExcused bool) i18n.Text {
+		if isExcused {
+			return i18n.New("excused", "免修")
+		}
 		if x == nil {
 			return i18n.New("no grade", "没有成绩")
 		}
@@ -96,7 +99,7 @@ func (o *Outcome) writeChanges(p *page) {
 	for _, lab := range o.Labs {
 		for _, c := range lab.Changes {
 			item := i18n.Sprintf("%s, %s: %v → %v (%v)", "%s，%s：%v → %v（%v）",
-				lab.Name, c.Student, points(c.Before), points(c.After), c.Reason)
+				lab.Name, c.Student, points(c.Before, c.WasExcused), points(c.After, c.Excused), c.Reason)
 			items = append(items, item.In(o.Lang))
 		}
 	}
