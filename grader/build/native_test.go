@@ -15,7 +15,7 @@ import (
 var goFlag = flag.String("go", "", "also check the Go releases in these `FOLDERS`, separated by commas")
 
 // For debugging, the grader patches Go's runtime. The patches must apply cleanly to the installed Go version. If a
-// version is too old or can't be patched, the error message must include its number.
+// version can't be patched, the error message must include its number.
 func TestPatchesFitTheRelease(t *testing.T) {
 	root, release, err := FindGo(t.Context(), Options{})
 	if err != nil {
