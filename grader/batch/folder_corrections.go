@@ -100,9 +100,11 @@ func conflictError(label string) error {
 // student's TOML table, such as "students.ada".
 func (f *folder) forEachException(visit func(s *roster.Student, r *StudentRules, key string)) {
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
-		s, _ := f.ownerOfException(name) // findExceptions reports errors
-		if s != nil && f.exceptions[s] == f.course.Students[name] {
-			visit(s, f.exceptions[s], "students."+name)
+		owners, _ := f.ownersOfException(name) // findExceptions reports errors
+		for _, s := range owners {
+			if f.exceptions[s] == f.course.Students[name] {
+				visit(s, f.exceptions[s], "students."+name)
+			}
 		}
 	}
 }
@@ -212,32 +214,38 @@ func (f *folder) findExceptions() {
 	f.exceptions = make(map[*roster.Student]*StudentRules)
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
 		r := f.course.Students[name]
-		s, err := f.ownerOfException(name)
-		switch {
-		case err != nil:
-		case s == nil:
+		owners, err := f.ownersOfException(name)
+		if owners == nil && err == nil {
 			f.unknownNames = append(f.unknownNames, name)
-		case f.exceptions[s] != nil:
-			err = i18n.Errorf("%s also has exceptions under another name. Combine them", "%s 在另一个名称下也有例外。请合并", s.ID)
-		default:
-			f.exceptions[s] = r
+		}
+		for _, s := range owners {
+			if f.exceptions[s] != nil {
+				err = i18n.Errorf("%s also has exceptions under another name. Combine them", "%s 在另一个名称下也有例外。请合并", s.ID)
+			} else {
+				f.exceptions[s] = r
+			}
 		}
 		f.addSettingError("students."+name, err)
 	}
 	f.applyCorrections()
 }
 
-// ownerOfException returns the student whom [students.NAME] names, or nil. In a course, the exceptions of a student
-// who has left still count, because an extension or a corrected time also applies to the teammates.
-func (f *folder) ownerOfException(name string) (*roster.Student, error) {
-	if f.course.ofSemester {
-		return f.findAnyone(name)
-	}
-	s, err := f.Find(name)
-	if s != nil && s.Removed {
+// ownersOfException returns the student whom [students.NAME] names, or else the members of the team of that name. In a
+// course, the exceptions of a student who has left still count, because an extension or a corrected time also applies
+// to the teammates.
+func (f *folder) ownersOfException(name string) ([]*roster.Student, error) {
+	owners, err := f.FindAll(name)
+	if !f.course.ofSemester && len(owners) == 1 && owners[0].Removed {
 		return nil, nil
 	}
-	return s, err
+	if owners != nil || err != nil || !f.course.ofSemester {
+		return owners, err
+	}
+	s, err := f.FindRemoved(name)
+	if s == nil {
+		return nil, err
+	}
+	return []*roster.Student{s}, nil
 }
 
 // findAnyone is like Find, but also finds a removed student by any of their names.

@@ -56,7 +56,7 @@ func newWorkReader(f *folder, lab *grader.Lab, given *similar.Given) *workReader
 func (r *workReader) readAll(grades []*Grade) (works []similar.Work, _ error) {
 	seen := make(map[string]bool)
 	for _, g := range grades {
-		if isTestStudent(g.student) {
+		if g.student.IsTest {
 			continue
 		}
 		for _, a := range g.comparedAttempts() {
@@ -215,7 +215,7 @@ func (g *Grade) comparedAttempts() []*roster.Attempt {
 func authorsOf(s *roster.Student, a *roster.Attempt) []string {
 	ids := []string{s.ID}
 	for _, member := range a.Team {
-		if member != s && !member.Removed && !isTestStudent(member) {
+		if member != s && !member.Removed && !member.IsTest {
 			ids = append(ids, member.ID)
 		}
 	}

@@ -54,7 +54,7 @@ func (r *review) mayBeMistakenFor(unknown []*roster.Student) []*roster.Student {
 // mayAffectAsAlias reports whether `unknown` may be another name of g's student, and would then change the grade.
 func (f *folder) mayAffectAsAlias(unknown *roster.Student, g *Grade) bool {
 	switch {
-	case isTestStudent(unknown) || roster.ListedApart(unknown, g.student):
+	case unknown.IsTest || roster.ListedApart(unknown, g.student) || roster.HaveOtherAccounts(unknown, g.student):
 		return false
 	case !g.hasWork():
 		return true

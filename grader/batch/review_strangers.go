@@ -9,7 +9,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
-	"github.com/raftlab/raftlab/grader/internal/course/table"
 )
 
 // strangerNote is the ID of a course's question about someone who isn't in the roster.
@@ -31,10 +30,4 @@ func (f *folder) hasAnonymousWorksheet() bool {
 	i := slices.IndexFunc(f.Books, func(b *roster.Book) bool { return b.Book.System == lms.Moodle })
 	return i >= 0 && !slices.ContainsFunc(f.Books[i].Rows, func(row ledger.Row) bool { return row.Name != "" }) &&
 		!slices.ContainsFunc(f.Books[i].Students, func(s *roster.Student) bool { return s != nil && !s.Removed })
-}
-
-// isTestStudent reports whether s is the account with which staff try out an assignment in Canvas.
-func isTestStudent(s *roster.Student) bool {
-	names := []string{"studenttest", "teststudent"}
-	return slices.Contains(names, table.Fold(s.ID)) || slices.Contains(names, table.Fold(s.Name))
 }

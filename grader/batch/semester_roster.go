@@ -304,7 +304,7 @@ func (c *courseRoster) checkStrangers(r *review) {
 	var strangers []*roster.Student
 	members := c.members(r.folder.Roster)
 	for _, s := range r.folder.Students {
-		if _, listed := members[s]; listed || isTestStudent(s) {
+		if _, listed := members[s]; listed || s.IsTest {
 			continue
 		}
 		for _, a := range s.Attempts {

@@ -89,6 +89,13 @@ type Input struct {
 	files []*File // caches the result of Files
 }
 
+// WithTables returns a copy of the input with other tables.
+func (in Input) WithTables(tables []Table) *Input {
+	in.Tables = tables
+	in.files = nil
+	return &in
+}
+
 // A Person identifies a student or a team in one input file. Other files may identify the same student differently.
 type Person struct {
 	ID     string     `json:"id"`
@@ -228,6 +235,13 @@ func (t *Table) HasTimes() bool {
 // HasExtensions reports whether the table gives anyone an extension.
 func (t *Table) HasExtensions() bool {
 	return slices.ContainsFunc(t.Rows, func(r Row) bool { return !r.Extension.IsZero() })
+}
+
+// WithRows returns a copy of a table that isn't a grade book, with other rows.
+func (t Table) WithRows(rows []Row) Table {
+	t.Rows = rows
+	t.hash = ""
+	return t
 }
 
 // without returns a copy of the table that omits the people for whom the callback returns true.

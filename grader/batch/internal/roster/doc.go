@@ -21,6 +21,8 @@
 //
 //   - Students are matched by their user number in the LMS, then by email address or login, and then by name, with the
 //     family name first or last. If a name fits several students, Roster.Questions reports it and the command stops.
+//   - A typed name can have any form that grade or a file name shows, such as "lichen 814" (lookup.go). A row with a
+//     team's name applies to all members (teamrows.go).
 //   - A file belongs to a team if it has the name of a group, and not that of a student. If several groups fit, the
 //     command stops.
 //   - If a table names the repository of each commit, as Classroom 50's does, a commit counts for all students whose

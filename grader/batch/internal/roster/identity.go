@@ -47,6 +47,7 @@ type matchLevel int
 const (
 	byNumber     matchLevel = iota // the same user number in the same system, such as Canvas
 	byIdentifier                   // an email address, a login, a student number
+	byShownID                      // a name with a user number or an email address, such as "lichen 814" or "lichen_LATE_814"
 	byBareNumber                   // a folder or a row whose name is a user number in Canvas or Moodle
 	byName
 	bySpelling // the name in another order, or without accents
@@ -75,6 +76,8 @@ func (l matchLevel) keys(p *ledger.Person) []string {
 			keys = append(keys, p.ID)
 		}
 		keys = normalizeIDs(keys)
+	case byShownID:
+		keys = shownIDs(p)
 	case byBareNumber:
 		if opaque && p.Number != "" {
 			keys = []string{string(p.System) + p.Number}
@@ -294,9 +297,6 @@ func (b *builder) joinAccounts() {
 	}
 
 	accounts := b.byID
-	for _, m := range b.people.all {
-		m.student = nil
-	}
 	b.enroll()
 
 	b.aliases = make(map[string]*Student)
@@ -332,40 +332,6 @@ func (m *mention) label() string {
 		return m.ID + " (" + detail + ")"
 	}
 	return m.ID
-}
-
-// Find returns the student with the given ID, email address, login or name. It returns nil if no student matches, and
-// an error if several do.
-func (r *Roster) Find(name string) (*Student, error) {
-	if s := r.byID[idKey(name)]; s != nil {
-		return s, nil
-	}
-	if s := r.aliases[idKey(name)]; s != nil {
-		return s, nil
-	}
-	return r.find(name, func(m *mention) bool { return m.student != nil && !m.removed })
-}
-
-// FindRemoved is like Find, but searches only the removed students. Find matches a removed student only by ID.
-func (r *Roster) FindRemoved(name string) (*Student, error) {
-	return r.find(name, func(m *mention) bool { return m.student != nil && m.removed })
-}
-
-func (r *Roster) find(name string, among func(*mention) bool) (*Student, error) {
-	switch found := r.people.lookUp(&ledger.Person{ID: name}, byIdentifier, among); len(found) {
-	case 0:
-		return nil, nil
-	case 1:
-		s := found[0].student
-		if s.sharesErasedName && (SameName(name, s.Ref.ID) || SameName(name, s.Name)) {
-			return nil, i18n.Errorf("%q could be %q or a student who was erased. Delete it, or write the name as in grades.csv",
-				"%q 可能是 %q，也可能是一名已被抹除的学生。请删除它，或使用 grades.csv 里的名称", name, s.ID)
-		}
-		return s, nil
-	default:
-		return nil, i18n.Errorf("%q could be %q or %q. Write the name as in grades.csv",
-			"%q 可能是 %q，也可能是 %q。请使用 grades.csv 里的名称", name, found[0].student.ID, found[1].student.ID)
-	}
 }
 
 // StudentOf returns the student for a Person from an input file, or nil. All fields of p must match.

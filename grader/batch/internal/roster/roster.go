@@ -71,6 +71,7 @@ type Student struct {
 	Joined          []ledger.Person       // the Ref of each account that Options.Same joins
 	Removed         bool
 	Left            bool     // missing from a course's newest export, but keeps a grade; set by the course, not by Build
+	IsTest          bool     // the account with which staff try out an assignment in Canvas
 	Restored        bool     // the student was removed, and the latest input files enrolled them again
 	InLast          bool     // the latest input files name the student, or contain a submission for them
 	LastSubmissions []string // the hashes of the student's submissions in the latest input files
@@ -126,6 +127,7 @@ type builder struct {
 	repositories   map[string]string      // the result of findRepositories
 
 	rereadCode map[*ledger.Attempt]*ledger.Attempt // the result of findRereadCode
+	memberRows map[*ledger.Row]bool                // the rows that expandTeamRows has added
 }
 
 // A command summarizes the input files that the instructor passed to one command.
@@ -155,7 +157,9 @@ func build(log ledger.Log, o Options) *Roster {
 		teamNames:      findTeamNames(log),
 		repositories:   findRepositories(log),
 		rereadCode:     findRereadCode(log),
+		memberRows:     make(map[*ledger.Row]bool),
 	}
+	b.expandTeamRows()
 	b.teamClones = b.findTeamClones()
 
 	for i, e := range log {
@@ -172,6 +176,7 @@ func build(log ledger.Log, o Options) *Roster {
 	}
 
 	b.enroll()
+	b.joinNumberedIDs()
 	if o.Same != nil {
 		b.joinAccounts()
 	}
@@ -181,6 +186,7 @@ func build(log ledger.Log, o Options) *Roster {
 	b.Questions = b.people.questions()
 
 	b.applyTables()
+	b.markTestStudents()
 	b.recordLists()
 	b.buildAttempts()
 	b.setCanvasMates()
@@ -318,7 +324,12 @@ func (b *builder) hasChanged(pathID, contents string) bool {
 // mentions in the current command's files, by path and Person.Key. readTable adds the new mentions to it.
 func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows []*mention) {
 	b.fileCount++
-	for _, row := range t.Rows {
+	for i, row := range t.Rows {
+		if b.memberRows[&t.Rows[i]] {
+			rows = append(rows, b.memberMention(row.Person))
+			continue
+		}
+
 		// The same file may already have named this person, in a submission or in another row.
 		m := authors[t.Source+row.Key()]
 		if m == nil {
@@ -369,6 +380,9 @@ func (b *builder) enroll() {
 	var firsts []*mention // firsts[i] is the first mention that enrolls b.Students[i]
 	b.Students = nil
 	b.byID = make(map[string]*Student)
+	for _, m := range b.people.all {
+		m.student = nil
+	}
 
 	// Create the students. To detect name clashes, count the new students for each ID and ledger entry.
 	arrivals := make(map[arrival]int)

@@ -1,6 +1,9 @@
 package lms
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/raftlab/raftlab/grader/internal/course/table"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -26,5 +29,34 @@ func noteRows(t *table.Table, people []Person) {
 func addedByCanvas(t *table.Table, r table.Row) bool {
 	name := table.Fold(t.Get(r, "name") + t.Get(r, "last") + t.Get(r, "first"))
 	namesNobody := name == "" && t.Get(r, "id") == ""
-	return name == "studenttest" || name == "pointspossible" || namesNobody
+	return IsTestStudent(name) || name == "pointspossible" || namesNobody
+}
+
+// IsTestStudent reports whether a name is that of the account with which staff try out an assignment in Canvas.
+func IsTestStudent(name string) bool {
+	name = table.Fold(name)
+	return name == "studenttest" || name == "teststudent"
+}
+
+// TestStudents returns the user IDs of Canvas's test student, whom People leaves out.
+func (g *GradeBook) TestStudents() (numbers []string) {
+	if g.System != Canvas {
+		return nil
+	}
+	// Parsing only the rows that may be the test student's is much faster for a large class.
+	few := GradeBook{System: Canvas, Rows: [][]string{g.Rows[0]}}
+	for _, row := range g.Rows[1:] {
+		if slices.ContainsFunc(row, func(cell string) bool { return strings.Contains(cell, "Test") }) {
+			few.Rows = append(few.Rows, row)
+		}
+	}
+
+	t := few.table()
+	for _, r := range t.Rows {
+		number := table.ID(t.Get(r, "id"))
+		if number != "" && IsTestStudent(t.Get(r, "name")+t.Get(r, "last")+t.Get(r, "first")) {
+			numbers = append(numbers, number)
+		}
+	}
+	return numbers
 }
