@@ -62,8 +62,13 @@ func (f *folder) ambiguityError() error {
 		return &InputError{i18n.Join(f.Questions[:min(5, len(f.Questions))], i18n.Verbatim("\n"))}
 	}
 
-	for _, name := range slices.Concat(f.course.ReplaceOnly, f.course.Confirm) {
-		if _, err := findStudent(f.Roster, name); err != nil && name != everyone {
+	confirmed := slices.DeleteFunc(slices.Clone(f.course.Confirm), isQuestionID)
+	for _, name := range slices.Concat(f.course.ReplaceOnly, confirmed) {
+		students, err := f.FindAll(name)
+		if students == nil && err == nil {
+			err = errUnknownStudent(name)
+		}
+		if err != nil && name != everyone {
 			return &InputError{i18n.Message(err)}
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
-	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -39,13 +38,15 @@ func (b *GradeBook) newReview(stored map[string]reviewState) *review {
 		inDoubt:      make(map[*roster.Student]bool),
 	}
 	for _, name := range b.folder.course.Confirm {
-		if student, _ := b.folder.Find(name); student != nil { // ambiguityError already rejected unknown names
-			r.confirmedIDs[student.ID] = true
+		students, _ := b.folder.FindAll(name) // ambiguityError already rejected unknown names
+		for _, s := range students {
+			r.confirmedIDs[s.ID] = true
 		}
 	}
 	for _, id := range b.folder.confirmedVanished {
 		r.confirmedIDs[id] = true
 	}
+	r.noteUnknownAnswers()
 	return r
 }
 
@@ -57,8 +58,9 @@ func (r *review) confirms(id string) bool {
 // isConfirmed reports whether the instructor accepted a warning, now or earlier. Unlike updateConfirmation, it records
 // nothing.
 func (r *review) isConfirmed(studentID, noteID, subject string) bool {
-	accepted, shown := r.storedStates[studentID].Notes[noteKey(noteID, subject)]
-	return accepted || (shown && r.confirms(studentID))
+	key := noteKey(noteID, subject)
+	accepted, shown := r.storedStates[studentID].Notes[key]
+	return accepted || (shown && (r.confirms(studentID) || r.answers(studentID, key)))
 }
 
 // wasAsked reports whether the previous command has shown a warning, or found it confirmed.
@@ -86,19 +88,6 @@ func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 	return state.Notes[key]
 }
 
-// confirmFlag returns the flag that closes a question about the students with the given IDs, or about the whole class.
-func (r *review) confirmFlag(ids ...string) string {
-	if scope := r.options.confirmScope; scope != "" {
-		return "--confirm " + semester.ScopedNames(scope, ids)
-	}
-	return "--confirm " + everyone
-}
-
-// confirmHint returns confirmFlag as the last sentence of a question.
-func (r *review) confirmHint(ids ...string) i18n.Text {
-	return i18n.Sprintf(". If it is right: %s", "。确认无误：%s", r.confirmFlag(ids...))
-}
-
 // noteAssumption adds a question that lists the students whose grades rest on an unconfirmed assumption.
 func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjectOf subjectFunc) {
 	open, hint := r.unconfirmed(noteID, subjectOf)
@@ -119,15 +108,14 @@ func (r *review) noteWiderAssumption(
 // unconfirmed records that a question applies to the students for whom subjectOf returns a nonempty text. It returns a
 // subjectFunc for those among them whose question is still open, and the sentence that says how to confirm it.
 func (r *review) unconfirmed(noteID string, subjectOf subjectFunc) (open subjectFunc, hint i18n.Text) {
-	var ids []string
+	q := r.newQuestion()
 	subjects := make(map[*Grade]string)
 	for _, g := range r.Students {
-		if text := subjectOf(g); text != "" && !r.updateConfirmation(g.ID, noteID, text) {
-			ids = append(ids, g.ID)
+		if text := subjectOf(g); text != "" && !g.student.IsTest && q.lists(g.ID, noteID, text) {
 			subjects[g] = text
 		}
 	}
-	return func(g *Grade) string { return subjects[g] }, r.confirmHint(ids...)
+	return func(g *Grade) string { return subjects[g] }, q.hint()
 }
 
 // keepConfirmations is for a warning that this command doesn't show. It copies the warning's stored state to the new
@@ -170,7 +158,7 @@ func (r *review) listStudents(subjectOf subjectFunc) (students []*roster.Student
 	var items []i18n.Text
 	for _, g := range r.Students {
 		text := subjectOf(g)
-		if text == "" {
+		if text == "" || g.student.IsTest {
 			continue
 		}
 		students = append(students, g.student)

@@ -363,12 +363,12 @@ func (r *review) checkEarlierAttempts() {
 		return
 	}
 
-	if !r.updateConfirmation(wholeClass, "no-earlier-attempts", setting) {
+	if q := r.newQuestion(); q.lists(wholeClass, "no-earlier-attempts", setting) {
 		r.askAboutClass(i18n.Sprintf(
 			"Grades may be too low, because earlier attempts count with %s, but the merged folders have only one download. "+
 				"If there were earlier downloads, grade them too, oldest first, and keep the results folders between runs",
 			"成绩可能偏低：设置了 %s，之前的提交也可以计分，但合并的文件夹里只有一次下载的提交。"+
-				"如果之前还下载过，请从最早的一次开始依次评分，并在各次运行之间保留结果文件夹", setting).Add(r.confirmHint()))
+				"如果之前还下载过，请从最早的一次开始依次评分，并在各次运行之间保留结果文件夹", setting).Add(q.hint()))
 	}
 }
 

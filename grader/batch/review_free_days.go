@@ -149,12 +149,12 @@ func (r *review) checkStaleFreeDays() {
 		current.Source = source
 		affected := f.studentsWithOtherBalance(current)
 		// A confirmation doesn't cover a further change of the file.
-		if affected != nil && !r.updateConfirmation(wholeClass, "stale-free-days", current.Hash()) {
+		if q := r.newQuestion(); affected != nil && q.lists(wholeClass, "stale-free-days", current.Hash()) {
 			r.askAbout(affected, i18n.Sprintf(
 				"%s has changed since you passed it, so these students have outdated free late days: %s. "+
 					"Pass it again, unless it now has the days that are left after this lab. If it no longer exists, --withdraw it",
 				"%s 在给出之后有了变化，所以这些学生的免罚迟交天数已经过时：%s。请再给出一次，除非它现在记的是本实验之后剩余的天数。如果它已不存在，请用 --withdraw 撤回",
-				path, formatStudents(affected...)).Add(r.confirmHint()))
+				path, formatStudents(affected...)).Add(q.hint()))
 		}
 	}
 }

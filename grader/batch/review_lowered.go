@@ -15,6 +15,9 @@ import (
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
+// loweredKey stands for a lowered grade in reviewState.Asked.
+const loweredKey = "lowered"
+
 // checkLoweredGrades warns about each student whose grade is lower than after an earlier command, and updates the
 // highest grades so far. The parameter `past` is the previous grade book, or nil.
 func (r *review) checkLoweredGrades(past *pastBook) {
@@ -38,7 +41,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 		earlierBest[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}
 
 		switch {
-		case r.confirms(s.ID) && (shown[s.ID] || r.options.confirmScope == ""):
+		case r.confirms(s.ID) && (shown[s.ID] || r.options.confirmScope == ""), r.answers(s.ID, loweredKey) && shown[s.ID]:
 			// Forget the stored best grade, so that the new grade replaces it even if it is lower.
 		case rescored[s.ID] && r.storedStates[s.ID].Final == before[s.ID].Final:
 			// The instructor has changed the tests' points, and asks in the same command to replace the grades. An
@@ -49,7 +52,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	}
 
 	var lowered []i18n.Text
-	var ids []string
+	q := r.newQuestion()
 	var students []*roster.Student
 	for _, g := range r.Students {
 		if g.Verdict == verdict.Ungraded || g.Excused {
@@ -63,7 +66,8 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 		}
 		r.states[g.ID] = best
 		if drops != nil {
-			ids, students = append(ids, g.ID), append(students, g.student)
+			students = append(students, g.student)
+			q.open = append(q.open, warning{g.ID, loweredKey, formatNumber(g.Final)})
 			lowered = append(lowered, i18n.Sprintf(
 				"%s (%s)",
 				"%s（%s）", formatStudents(g.student), i18n.Join(drops, semicolon)))
@@ -73,7 +77,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	if lowered != nil {
 		r.askAbout(students, i18n.Sprintf(
 			"Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: %s",
-			"下调的成绩：%s。查看原因：--explain STUDENT。确认无误：%s", i18n.Join(lowered, comma), r.confirmFlag(ids...)))
+			"下调的成绩：%s。查看原因：--explain STUDENT。确认无误：%s", i18n.Join(lowered, comma), q.flag()))
 	}
 }
 

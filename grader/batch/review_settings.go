@@ -46,13 +46,14 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 			" grades.csv 里没有这项例外的学生")),
 		coursefile.NoEffect("no-teams", f.ineffectiveGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
 	}) {
+		q := r.newQuestion()
 		finding.Keys = slices.DeleteFunc(slices.Clone(finding.Keys), func(key string) bool {
 			// A setting with a misread name is correct, and must not be deleted.
 			isMisread := slices.ContainsFunc(misread, func(name string) bool { return strings.HasSuffix(key, "."+name) })
-			return isMisread || r.updateConfirmation(wholeClass, finding.ID, key+c.rawSettings.Text(key))
+			return isMisread || !q.lists(wholeClass, finding.ID, key+c.rawSettings.Text(key))
 		})
 		if len(finding.Keys) > 0 {
-			r.askAboutClass(finding.Message().Add(r.confirmHint()))
+			r.askAboutClass(finding.Message().Add(q.hint()))
 		}
 	}
 }
@@ -62,7 +63,8 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 func (r *review) checkUnappliedSettings(current *grader.Lab) {
 	wanted := r.folder.unappliedSpec(current)
 	changes := r.folder.spec.changes(wanted)
-	if changes == nil || r.updateConfirmation(wholeClass, "unapplied-settings", new(wanted.settings()).Key("")) {
+	q := r.newQuestion()
+	if changes == nil || !q.lists(wholeClass, "unapplied-settings", new(wanted.settings()).Key("")) {
 		return
 	}
 
@@ -75,7 +77,7 @@ func (r *review) checkUnappliedSettings(current *grader.Lab) {
 		"No effect, because the lab keeps the tests and settings of its first grading: your changes to %s. "+
 			"To preview them, %v, and then use --regrade=accept. To keep the lab as it is: %s",
 		"你对%s的修改还没有生效，因为这个实验沿用第一次评分时的测试和设置。要预览新成绩，请%v，然后用 --regrade=accept 采用。要保持不变：%s",
-		i18n.Join(changes, comma), preview, r.confirmFlag()))
+		i18n.Join(changes, comma), preview, q.flag()))
 }
 
 // noteEndlessSecrets explains why the secrets are still withheld after the deadline of a lab that never closes.

@@ -35,6 +35,7 @@ func (r *review) checkTables() {
 	}
 
 	r.checkReplacedWork()
+	r.checkSharedUploads()
 	r.checkDistantTimes()
 }
 
@@ -62,11 +63,11 @@ func (r *review) checkUnusedTimes(file *ledger.File) {
 	if f.ordersAttempts(file) || f.identifiesStudents(file) {
 		return
 	}
-	if !r.updateConfirmation(wholeClass, unusedTableNote, unusedTableSubject(file)) {
+	if q := r.newQuestion(); q.lists(wholeClass, unusedTableNote, unusedTableSubject(file)) {
 		r.askAboutClass(i18n.Sprintf(
 			"%s: no effect, because no course file sets a deadline. Set due in the course file, or withdraw the file",
 			"%s：没有效果，因为没有课程文件设置截止时间。请在课程文件里设置 due，或撤回该文件",
-			filepath.Base(file.Source)).Add(r.confirmHint()))
+			filepath.Base(file.Source)).Add(q.hint()))
 	}
 }
 
@@ -78,8 +79,9 @@ func (r *review) checkUnusedColumns(file *ledger.File) {
 		return
 	}
 	var open []string
+	q := r.newQuestion()
 	for _, column := range lms.WithoutStandardColumns(t.UnusedColumns, t.Book) {
-		if !r.updateConfirmation(wholeClass, unusedColumnNote, unusedColumnSubject(file.Source, column)) {
+		if q.lists(wholeClass, unusedColumnNote, unusedColumnSubject(file.Source, column)) {
 			open = append(open, column)
 		}
 	}
@@ -102,7 +104,7 @@ func (r *review) checkUnusedColumns(file *ledger.File) {
 	r.askAboutClass(i18n.Sprintf(
 		"%s: these columns are not used: %s. %s. If none should: %s",
 		"%s：这些列没有使用：%s。%s。如果它们都不影响成绩：%s",
-		filepath.Base(file.Source), joinFirstTen(open), remedy, r.confirmFlag()))
+		filepath.Base(file.Source), joinFirstTen(open), remedy, q.flag()))
 }
 
 // doubtSubject identifies a doubt for its confirmation. Like unusedColumnSubject, it leaves out the table's folder.
@@ -112,9 +114,9 @@ func doubtSubject(source string, d table.Doubt) string { return filepath.Base(so
 // tell whom they affect.
 func (r *review) checkDoubts(file *ledger.File) {
 	for _, d := range file.Tables[0].Doubts {
-		if !r.updateConfirmation(wholeClass, string(d.Kind), doubtSubject(file.Source, d)) {
+		if q := r.newQuestion(); q.lists(wholeClass, string(d.Kind), doubtSubject(file.Source, d)) {
 			r.askAboutClass(i18n.Sprintf("%s: %s. If the table is right as it is: %s", "%s：%s。如果表格无需修改：%s",
-				filepath.Base(file.Source), describeDoubt(d), r.confirmFlag()))
+				filepath.Base(file.Source), describeDoubt(d), q.flag()))
 		}
 	}
 }
@@ -181,6 +183,29 @@ func (f *folder) replacingAttempts(g *Grade) []*roster.Attempt {
 	return slices.DeleteFunc(counted, func(c *roster.Attempt) bool {
 		return c.TeamSet || !slices.ContainsFunc(lost, c.CompetesWith)
 	})
+}
+
+// checkSharedUploads lists the students who get points for an upload to Canvas that is named after someone else. Canvas
+// names the file of a group after the group, so only the instructor's table says that these students are a team. A word
+// such as "unassigned" in its column of teams would give them a stranger's points.
+func (r *review) checkSharedUploads() {
+	r.noteAssumption("shared-upload",
+		i18n.New("These students get a teammate's points, although Canvas has the upload as that teammate's own",
+			"这些学生得到的是队友的分数，但 Canvas 把这次上传记为该队友个人的"),
+		i18n.New("If they are no team, empty their cells in the column of teams", "如果他们不是一个小组，请清空小组列里他们的单元格"),
+		func(g *Grade) string {
+			s := g.student
+			hasOwnUpload := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return a.Author() == s })
+			if hasOwnUpload || r.folder.choosesAttempt(g) || r.folder.setsPoints(g) {
+				return "" // checkReplacedWork asks about members with different code
+			}
+			for _, a := range s.Attempts {
+				if g.partsOf(a) != nil && a.TeamName != "" && isNamedByCanvas(a) && a.IsNamedAfterAuthor() {
+					return a.TeamName + ": " + a.Author().ID
+				}
+			}
+			return ""
+		})
 }
 
 // farFromDeadline is more than a lab is usually open, and less than the error of a mistyped year.

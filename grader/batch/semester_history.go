@@ -16,7 +16,6 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
-	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // A history is the content of history.json. The file is indented and sorted, and contains no time of a run. It changes
@@ -28,7 +27,9 @@ type history struct {
 	// is still secret never gets here.
 	RevealedSeed uint64 `json:"revealedSeed,omitempty"`
 	// Class has the notes that concern no single student, in the form of reviewState.Notes.
-	Class    map[string]bool           `json:"class,omitempty"`
+	Class map[string]bool `json:"class,omitempty"`
+	// Asked has the questions that show these notes, in the form of reviewState.Asked.
+	Asked    map[string]string         `json:"asked,omitempty"`
 	Students map[string]studentHistory `json:"students"` // by ID
 }
 
@@ -92,7 +93,7 @@ func (h *history) pastBook() *pastBook {
 // reviewStates returns the best grades, the confirmations and the uploads with which a review of b starts. A grade that
 // the instructor has lowered on purpose counts as the best one, and so causes no question.
 func (h *history) reviewStates(b *GradeBook, regraded bool) map[string]reviewState {
-	states := map[string]reviewState{wholeClass: {Notes: h.Class}}
+	states := map[string]reviewState{wholeClass: {Notes: h.Class, Asked: h.Asked}}
 	for id, entry := range h.Students {
 		states[id] = entry.Review
 	}
@@ -106,7 +107,7 @@ func (h *history) reviewStates(b *GradeBook, regraded bool) map[string]reviewSta
 
 // setReviewStates stores the states with which a review has ended.
 func (h *history) setReviewStates(states map[string]reviewState) {
-	h.Class = states[wholeClass].Notes
+	h.Class, h.Asked = states[wholeClass].Notes, states[wholeClass].Asked
 	for _, id := range slices.Concat(slices.Collect(maps.Keys(h.Students)), slices.Collect(maps.Keys(states))) {
 		entry := h.Students[id]
 		entry.Review = states[id]
@@ -199,18 +200,18 @@ func (l *labRun) recordGrades(b *GradeBook) {
 // loss is also an open question until it is confirmed, because a download may be missing by mistake.
 func (l *labRun) withdrawGrades() {
 	h := l.history
-	var lost []string
-	for _, id := range slices.Sorted(maps.Keys(h.Students)) {
-		entry := h.Students[id]
+	lost := h.withBestGrade()
+	answers := []string{everyone, questionID(lost)}
+	for id, entry := range h.Students {
+		isConfirmed := func(name string) bool { return name == id || slices.Contains(answers, name) }
 		// An entry without a grade means that an earlier run has already shown the question.
-		if entry.Grade == nil && (slices.Contains(l.course.Confirm, everyone) || slices.Contains(l.course.Confirm, id)) {
+		if entry.Grade == nil && slices.ContainsFunc(l.course.Confirm, isConfirmed) {
 			entry.Review.Final, entry.Review.Parts = 0, nil
 			h.Students[id] = entry
 		}
-		if entry.Review.Final > 0 {
-			lost = append(lost, id)
-		}
 	}
+	lost = h.withBestGrade()
+
 	for _, id := range slices.Sorted(maps.Keys(l.baseline.Students)) {
 		if was := l.baseline.Students[id].Grade; was != nil {
 			why := i18n.New("the lab has no submissions", "这个实验没有任何提交")
@@ -220,12 +221,22 @@ func (l *labRun) withdrawGrades() {
 	if lost != nil {
 		l.outcome.Questions = []i18n.Text{i18n.Sprintf(
 			"The lab has no submissions any more, so these students have lost their grades: %s. "+
-				"Restore the download, and commit it. If you have withdrawn it on purpose: --confirm %s",
-			"这个实验已经没有任何提交，所以这些学生失去了成绩：%s。请恢复下载的文件并提交（commit）。如果是有意撤回的：--confirm %s",
-			joinFirstTen(lost), shell.Quote(l.files.Name))}
+				"Restore the download, and commit it. If you have withdrawn it on purpose: %s",
+			"这个实验已经没有任何提交，所以这些学生失去了成绩：%s。请恢复下载的文件并提交（commit）。如果是有意撤回的：%s",
+			joinFirstTen(lost), confirmFlag(l.files.Name, questionID(lost)))}
 	}
 	l.outcome.Compared = h.exists()
 	h.setGrades(nil)
+}
+
+// withBestGrade returns the sorted IDs of the students who have had points, and whose loss of them isn't confirmed.
+func (h *history) withBestGrade() (ids []string) {
+	for _, id := range slices.Sorted(maps.Keys(h.Students)) {
+		if h.Students[id].Review.Final > 0 {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // setGrades replaces all grades, and forgets the students about whom nothing is left to remember.

@@ -283,16 +283,16 @@ func (l *labRun) applyRequest() error {
 	return nil
 }
 
-// knows reports whether a name stands for a student in the lab, or for all of them.
+// knows reports whether a name stands for students in the lab, or may stand for one of its questions.
 func (l *labRun) knows(name string) (bool, error) {
 	switch {
-	case name == "" || name == everyone:
+	case name == "" || name == everyone || isQuestionID(name):
 		return true, nil
 	case !l.outcome.Started:
 		return hasKey(l.history.Students, name), nil
 	}
-	s, err := l.batch.updated.Find(name)
-	return s != nil, err
+	students, err := l.batch.updated.FindAll(name)
+	return students != nil, err
 }
 
 // requestedNames returns the names after --confirm and --replace-grades that the lab knows.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/internal/i18n"
-	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // review adds the course's questions to those of an ordinary batch. It runs before the lab's history is updated.
@@ -72,17 +71,18 @@ func (l *labRun) checkLaterTimes(r *review) {
 // questions are the same on every machine.
 func (l *labRun) checkGitFiles(r *review) {
 	var files []string
+	q := r.newQuestion()
 	for _, path := range l.semester.course.GitFiles(l.files) {
-		if name := l.semester.relative(path); !r.updateConfirmation(wholeClass, "git-file", name) {
+		if name := l.semester.relative(path); q.lists(wholeClass, "git-file", name) {
 			files = append(files, name)
 		}
 	}
 	if files != nil {
 		r.askAboutClass(i18n.Sprintf(
 			"Git may leave out or change students' code, and so give other grades in a clone, because of %s. "+
-				"Replace those students' folders with zips. If you don't keep the course in Git: --confirm %s",
+				"Replace those students' folders with zips. If you don't keep the course in Git: %s",
 			"由于 %s，Git 可能漏掉或改动学生的代码，使克隆里的成绩不同。"+
-				"请把这些学生的文件夹换成 zip。如果课程不保存在 Git 里：--confirm %s", joinFirstTen(files), shell.Quote(l.files.Name)))
+				"请把这些学生的文件夹换成 zip。如果课程不保存在 Git 里：%s", joinFirstTen(files), q.flag()))
 	}
 }
 

@@ -300,7 +300,7 @@ func (c *courseRoster) checkStrangers(r *review) {
 	}
 
 	var people []i18n.Text
-	var ids []string
+	q := r.newQuestion()
 	var strangers []*roster.Student
 	members := c.members(r.folder.Roster)
 	for _, s := range r.folder.Students {
@@ -310,9 +310,8 @@ func (c *courseRoster) checkStrangers(r *review) {
 		for _, a := range s.Attempts {
 			files[s] = filepath.ToSlash(a.Path)
 		}
-		if !r.updateConfirmation(s.ID, strangerNote, strangerSubject(s)) {
+		if q.lists(s.ID, strangerNote, strangerSubject(s)) {
 			people = append(people, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(s), files[s]))
-			ids = append(ids, s.ID)
 			strangers = append(strangers, s)
 		}
 	}
@@ -341,5 +340,5 @@ func (c *courseRoster) checkStrangers(r *review) {
 		`If someone has left the course, keep their row, and write "yes" in its column "dropped". If someone is a student `+
 			"under another name, correct the name, or add it to the student's row. If nobody is affected: %s",
 		`如果有人已经退课，请保留其所在的行，并在 "dropped" 列里写上 "yes"。如果有人是某名学生的另一个名称，`+
-			"请改正名称，或把它加进该学生的那一行。如果没有人受到影响：%s", r.confirmFlag(ids...))))
+			"请改正名称，或把它加进该学生的那一行。如果没有人受到影响：%s", q.flag())))
 }

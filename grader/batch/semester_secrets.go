@@ -65,12 +65,12 @@ func (l *labRun) trackRevealedSeed(r *review) {
 	}
 
 	i := slices.IndexFunc(l.semester.labs, func(other *labRun) bool { return other.revealedEarlier == seed })
-	if i >= 0 && l.course.HasSecretSeed() && !r.updateConfirmation(wholeClass, "revealed-seed", fmt.Sprint(seed)) {
+	if q := r.newQuestion(); i >= 0 && l.course.HasSecretSeed() && q.lists(wholeClass, "revealed-seed", fmt.Sprint(seed)) {
 		r.askAboutClass(i18n.Sprintf(
 			"Students may know the secret seed, because the feedback of %s has shown it. "+
 				"Give this lab a new secret, and regrade it. To keep the seed: %s",
 			"学生可能已经知道保密种子，因为 %s 的反馈显示过它。请给这个实验换一个保密种子，再重新评分。要保留这个种子：%s",
-			l.semester.labs[i].files.Name, r.confirmFlag()))
+			l.semester.labs[i].files.Name, q.flag()))
 		return
 	}
 	if r.folder.studentView(l.semester.request.Now).showSeeds {

@@ -38,6 +38,9 @@ type reviewState struct {
 	// if the instructor acknowledged the warning with --confirm.
 	Notes map[string]bool `json:"notes,omitempty"`
 
+	// Asked has the ID of the question that shows each open warning, by the warning's key in Notes, or by loweredKey.
+	Asked map[string]string `json:"asked,omitempty"`
+
 	// Uploads contains the grades that were exported for this student so far, for upload to a system such as Canvas.
 	Uploads uploadHistory `json:"uploads,omitempty"`
 

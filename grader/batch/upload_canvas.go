@@ -25,12 +25,19 @@ func (u *uploader) checkUnknownGroups() {
 	if !u.canvasGradesGroups() {
 		return
 	}
+	// If the tables explain every group's file, they are those of this assignment, and an empty cell means no group.
+	knowsGroups := !slices.ContainsFunc(u.Students, func(g *Grade) bool {
+		return g.student.CanvasGroup() != "" && g.student.Team == ""
+	})
 	u.noteWiderAssumption("unknown-group",
 		i18n.New("Some files seem to be named after groups, but these students have neither a file nor a team",
 			"有些文件似乎以小组命名，但这些学生既没有文件也没有小组"),
 		i18n.New("Add a roster with the columns name and team", "请添加带有 name 和 team 两列的学生名单"),
 		func(g *Grade) string {
 			if s := g.student; g.Path != "" || u.folder.excusedInLMS[s] || s.Left || s.Team != "" || s.Numbers[lms.Canvas] == "" {
+				return ""
+			}
+			if knowsGroups && g.student.InTableOfGroups {
 				return ""
 			}
 			return string(lms.Canvas)
@@ -81,9 +88,12 @@ var (
 func (u *uploader) checkAssignment(file *Upload) {
 	column := file.Assignment
 	ask := func(noteID, en, zh string) {
-		question := i18n.Sprintf(en, zh, column).Add(u.confirmHint())
-		if !u.updateConfirmation(wholeClass, noteID, column) && !slices.Contains(u.Unresolved, question) {
-			u.askAboutClass(question)
+		q := u.newQuestion()
+		if !q.lists(wholeClass, noteID, column) {
+			return
+		}
+		if text := i18n.Sprintf(en, zh, column).Add(q.hint()); !slices.Contains(u.Unresolved, text) {
+			u.askAboutClass(text)
 		}
 	}
 

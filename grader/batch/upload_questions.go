@@ -67,7 +67,8 @@ func (u *uploader) checkOmittedGrades(system lms.System) {
 	for _, s := range u.folder.Students {
 		students[s.ID] = s
 	}
-	var stale, ids []string
+	var stale []string
+	q := u.newQuestion()
 	var affected []*roster.Student
 	for _, id := range slices.Sorted(maps.Keys(u.histories)) {
 		written := u.histories[id][system]
@@ -77,8 +78,8 @@ func (u *uploader) checkOmittedGrades(system lms.System) {
 		if !inExport && !uploaded[id] && hasNothing && len(written) > 0 {
 			points = written[len(written)-1].Points
 		}
-		if text := id + " (" + formatNumber(points) + ")"; points != 0 && !u.updateConfirmation(id, "stale-upload", text) {
-			stale, ids = append(stale, text), append(ids, id)
+		if text := id + " (" + formatNumber(points) + ")"; points != 0 && q.lists(id, "stale-upload", text) {
+			stale = append(stale, text)
 			if s != nil {
 				affected = append(affected, s)
 			}
@@ -90,6 +91,6 @@ func (u *uploader) checkOmittedGrades(system lms.System) {
 				"If the grade stays even then, correct it there, or replace it with 0: --replace-grades=STUDENTS",
 			"之前为 %s 写出的文件给了这些学生分数，但他们现在没有提交：%s。如果已经上传，请重新导出并添加成绩册。"+
 				"如果成绩仍然保留，请在成绩册里改正，或把它替换为 0 分：--replace-grades=STUDENTS",
-			system, strings.Join(stale, ", ")).Add(u.confirmHint(ids...)))
+			system, strings.Join(stale, ", ")).Add(q.hint()))
 	}
 }

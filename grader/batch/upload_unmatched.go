@@ -36,7 +36,7 @@ func findUnmatched(r *roster.Roster, c *Course) (all []*roster.Student, err erro
 	for _, s := range enrolledStudents(r) {
 		// If the instructor exported no grade book from the student's LMS, the student can't be missing from it.
 		elsewhere := slices.Contains(uploadSystems, s.System) && !exported[s.System]
-		needsRow := len(exported) > 0 && len(s.Attempts) > 0 && !elsewhere && !s.Left
+		needsRow := len(exported) > 0 && len(s.Attempts) > 0 && !elsewhere && !s.IsTest && !s.Left
 		if !needsRow || inBook[s] {
 			continue
 		}

@@ -505,6 +505,9 @@ func (o *occurrence) hasGroupName() bool {
 	return o.author == nil || !Resembles(o.ID, cmp.Or(o.author.Name, o.ID))
 }
 
+// IsNamedAfterAuthor reports whether the attempt's file has the name of one student, and not that of a group.
+func (a *Attempt) IsNamedAfterAuthor() bool { return !a.hasGroupName() }
+
 // CanvasGroup returns the name of the group in the student's file from the newest download from Canvas, or "". Canvas
 // names a file after a group only if it gives one grade to all members.
 func (s *Student) CanvasGroup() string {

@@ -133,7 +133,9 @@ func (b *builder) readGroups() map[string][]*group {
 				all[key] = append(all[key], here[key])
 			}
 			if t.fresh {
-				b.addMembership(t.rows[i].root().student, here[key], t)
+				s := t.rows[i].root().student
+				s.InTableOfGroups = true
+				b.addMembership(s, here[key], t)
 			}
 		}
 

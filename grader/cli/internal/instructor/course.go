@@ -195,9 +195,6 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	}
 
 	c.printUnresolved(o.Questions())
-	if slices.ContainsFunc(o.Labs, func(lab *semester.LabOutcome) bool { return len(lab.Questions) > 1 }) {
-		fmt.Fprintf(c.Stdout, "%s\n\n", semester.ScopeOfConfirm().In(c.Lang))
-	}
 	c.printCourseSteps(t, r, o, labs)
 	if r.Erase != "" {
 		fmt.Fprintf(c.Stdout, "\n%s\n", session.Printable(semester.RemainingCopies(r.EraseElsewhere != nil).In(c.Lang)))

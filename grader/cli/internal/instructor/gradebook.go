@@ -46,8 +46,8 @@ func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 			"同时替换成绩册里不是由上传写入的成绩，但保留上传后在那里改过的成绩\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
 	fl.StringSliceVar(&f.confirm, "confirm", nil,
-		c.Tr("confirm the lowered grades and assumptions that unresolved.txt lists for these `STUDENTS` (separated by commas, or all)",
-			"对学生 `STUDENTS`，认可 unresolved.txt 列出的成绩下调和假设（用逗号分隔，或写 all）"))
+		c.Tr("close the questions in unresolved.txt that have these `IDS`, or all questions about the named students (separated by commas, or all)",
+			"确认 unresolved.txt 里编号为 `IDS` 的问题，或与所写学生有关的全部问题（用逗号分隔，或写 all）"))
 }
 
 // A resultsFolder is the folder that --out names, with the course settings and the lab that apply to it.

@@ -48,19 +48,10 @@ func (o *Outcome) writeQuestions(p *page) {
 	if w := o.Waiting(); w.Students != nil {
 		p.paragraph(w.Summary())
 	}
-	if len(items) > 1 {
-		p.paragraph(ScopeOfConfirm())
-	}
 	if items != nil {
 		p.paragraph(i18n.New("--confirm accepts only questions that history.json records, so in CI, commit that file first.",
 			"--confirm 只接受 history.json 里已有记录的问题，所以在 CI 里请先提交（commit）这个文件。"))
 	}
-}
-
-// ScopeOfConfirm warns that the answer to one question can close others.
-func ScopeOfConfirm() i18n.Text {
-	return i18n.New("--confirm LAB without a student accepts all open questions of that lab, so read them first.",
-		"不指明学生的 --confirm LAB 会接受该实验所有待解决的问题，所以请先全部读完。")
 }
 
 // writeKept lists where the upload files differ from the table of all grades.
