@@ -26,7 +26,7 @@ type redactor struct {
 func newRedactor(id string, persons []ledger.Person, results string) *redactor {
 	var names []string
 	for _, p := range persons {
-		names = append(append(names, p.ID, p.Name, p.Email), p.Names...)
+		names = slices.Concat(names, p.Cells(), p.Names)
 		if p.Number != "" { // Canvas and Moodle put the user number after the name in file names
 			names = append(names, p.ID+"_"+p.Number, p.ID+"_late_"+p.Number)
 		}

@@ -209,7 +209,7 @@ func (b *GradeBook) csv() []byte {
 		parts = slices.Compact(parts)
 	}
 
-	head := []string{"student", "name", "email", "verdict", "points", "max", "late_days", "final"}
+	head := append(lms.IdentityColumns(), "verdict", "points", "max", "late_days", "final")
 	head = append(append(head, parts...), "reason", "submitted", "submission", "key", "hash", "exceptions")
 	rows := [][]string{head}
 
@@ -229,8 +229,7 @@ func (b *GradeBook) csv() []byte {
 		if g.Excused {
 			final = semester.ExcusedCell
 		}
-		row := []string{g.ID, g.Name, g.Email, string(g.Verdict),
-			cell(g.Points), formatNumber(g.Max), strconv.Itoa(g.LateDays), final}
+		row := append(g.Cells(), string(g.Verdict), cell(g.Points), formatNumber(g.Max), strconv.Itoa(g.LateDays), final)
 
 		for _, p := range parts {
 			sum := 0.0

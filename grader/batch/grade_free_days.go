@@ -111,11 +111,13 @@ func (b *GradeBook) lateDaysRows() [][]string {
 	}
 
 	// Moodle's numbers are left out, because they change with each assignment.
-	rows := [][]string{{"student", "name", "email", "canvas_user_id", freeDaysColumn, totalFreeDaysColumn}}
+	rows := [][]string{append(lms.IdentityColumns(), "canvas_user_id", freeDaysColumn, totalFreeDaysColumn)}
 	for _, s := range enrolledStudents(b.folder.Roster) {
-		canvas := s.Numbers[lms.Canvas]
-		rows = append(rows,
-			[]string{safeCell(s.ID), safeCell(s.Name), safeCell(s.Email), safeCell(canvas), left[s], total[s]})
+		row := append(s.Cells(), s.Numbers[lms.Canvas])
+		for i, cell := range row {
+			row[i] = safeCell(cell)
+		}
+		rows = append(rows, append(row, left[s], total[s]))
 	}
 	return rows
 }

@@ -20,7 +20,7 @@ import (
 // results folder stores the input of each command.
 
 func (s *Student) person() ledger.Person {
-	return ledger.Person{ID: s.ID, Name: s.Name, Email: s.Email, System: s.System, Number: s.Number, Names: s.Names}
+	return ledger.Person{Identity: s.Identity, System: s.System, Number: s.Number, Names: s.Names}
 }
 
 func (s *Student) stamp() ledger.Stamp { return ledger.Stamp{Time: s.Submitted, Local: s.LocalTime} }
@@ -40,7 +40,7 @@ func (s *Student) row() ledger.Row {
 // studentOf converts a roster.Student to the public type Student. If the attempt `a` is not nil, the result includes
 // that attempt's path and submission time.
 func studentOf(s *roster.Student, a *roster.Attempt) Student {
-	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team,
+	out := Student{Identity: s.Identity, Group: s.Team,
 		System: s.System, Number: s.Number, Names: s.Names}
 	if a != nil {
 		out.System = a.System
@@ -54,6 +54,12 @@ func studentOf(s *roster.Student, a *roster.Attempt) Student {
 		out.LocalTime = a.When().Local
 	}
 	return out
+}
+
+// withSafeID returns p with an ID that can name a folder.
+func withSafeID(p lms.Identity) lms.Identity {
+	p.ID = roster.SafeID(p.ID)
+	return p
 }
 
 // bookTable converts a grade book from a system such as Canvas to a ledger.Table. It also returns the text of each
@@ -79,8 +85,7 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 			}
 		}
 		t.Rows = append(t.Rows, ledger.Row{
-			Person: ledger.Person{ID: roster.SafeID(p.ID), Name: p.Name, Email: p.Email,
-				System: book.System, Number: p.Number, Names: names},
+			Person:     ledger.Person{Identity: withSafeID(p.Identity), System: book.System, Number: p.Number, Names: names},
 			Group:      p.Group,
 			Submitted:  stamp(p.Submitted),
 			Extension:  stamp(p.Extension),

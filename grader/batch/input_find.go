@@ -254,7 +254,7 @@ func (c *Class) addDownload(d *lms.Download, from string) {
 	people := ledger.Table{Source: absolutePath(from)}
 	for _, s := range slices.Concat(d.Earlier, d.Submissions) {
 		st := Student{
-			ID: roster.SafeID(s.ID), Name: s.Name, Email: s.Email,
+			Identity:  withSafeID(s.Identity),
 			Submitted: s.Submitted, LocalTime: s.LocalTime, Group: s.Group,
 			System: s.System, Number: s.Number, Late: s.Late, Path: from, Files: s.Files,
 		}

@@ -24,9 +24,8 @@ import (
 
 // Student identifies a student and the location of their submission.
 type Student struct {
-	ID    string `json:"id"` // unique; also the name of the folder with the feedback
-	Name  string `json:"name,omitempty"`
-	Email string `json:"email,omitempty"`
+	// Identity has the fields ID, Name and Email. The ID is unique, and also names the folder with the feedback.
+	lms.Identity
 	// Submitted is the time of the submission, or zero if it is unknown.
 	Submitted time.Time `json:"submitted,omitzero"`
 	// LocalTime is set instead of Submitted if the input gives the time without a zone. It has the layout table.Local,
@@ -199,9 +198,8 @@ func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err err
 		return s, nil
 	}
 
-	s = Student{Name: get("name"), Email: get("email"), Path: pathIn(t, r, "path"), Commit: get("commit"),
+	s = Student{Identity: lms.ReadIdentity(t, r), Path: pathIn(t, r, "path"), Commit: get("commit"),
 		Folder: filepath.ToSlash(pathIn(t, r, "folder")), Group: teamIn(get("group"))}
-	s.Name = cmp.Or(s.Name, table.Clean(get("first")+" "+get("last")))
 	for _, key := range []string{"student", "login", "number"} {
 		if id := table.ID(get(key)); id != "" {
 			s.Names = append(s.Names, id)

@@ -266,7 +266,7 @@ func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
 		if !isEnrolled[s] {
 			continue
 		}
-		row := &semester.Student{ID: s.ID, Name: s.Name, Email: s.Email, Grades: make(map[string]float64)}
+		row := &semester.Student{Identity: s.Identity, Grades: make(map[string]float64)}
 		for _, lab := range labs {
 			if g := lab.grades[s.ID]; g != nil && g.Excused {
 				row.Excused = append(row.Excused, lab.files.Name)

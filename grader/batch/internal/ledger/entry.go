@@ -98,9 +98,7 @@ func (in Input) WithTables(tables []Table) *Input {
 
 // A Person identifies a student or a team in one input file. Other files may identify the same student differently.
 type Person struct {
-	ID     string     `json:"id"`
-	Name   string     `json:"name,omitempty"`
-	Email  string     `json:"email,omitempty"`
+	lms.Identity
 	System lms.System `json:"system,omitempty"`
 	Number string     `json:"number,omitempty"` // the user ID in System
 	Names  []string   `json:"names,omitempty"`  // other identifiers, such as a login
@@ -108,7 +106,7 @@ type Person struct {
 
 // Key returns a map key that combines all fields of p.
 func (p *Person) Key() string {
-	return strings.Join(append([]string{p.ID, p.Name, p.Email, string(p.System), p.Number}, p.Names...), "\x00")
+	return strings.Join(slices.Concat(p.Cells(), []string{string(p.System), p.Number}, p.Names), "\x00")
 }
 
 // A Stamp is a timestamp from an input file. Time is set if the file gave a time zone. Otherwise Local holds the time

@@ -454,8 +454,7 @@ func idKey(id string) string { return strings.ToLower(table.Clean(id)) }
 // addDetails copies the name, email address and number of p to s, unless they are empty, and adds p's other
 // identifiers.
 func (s *Student) addDetails(p *ledger.Person) {
-	s.Name = cmp.Or(p.Name, s.Name)
-	s.Email = cmp.Or(p.Email, s.Email)
+	s.Update(p.Identity)
 	if p.Number != "" {
 		s.System = p.System
 		s.Number = p.Number

@@ -67,7 +67,7 @@ func (b *builder) withMemberRows(t *ledger.Table, entry int, people map[string]b
 // mayNameTeam reports whether a row has only one name, and a submission time or an extension.
 func mayNameTeam(t *ledger.Table, row *ledger.Row) bool {
 	isOtherName := func(name string) bool { return name != "" && SafeID(name) != row.ID }
-	hasOneName := row.Number == "" && !slices.ContainsFunc(append([]string{row.Name, row.Email}, row.Names...), isOtherName)
+	hasOneName := row.Number == "" && !slices.ContainsFunc(append(row.Cells(), row.Names...), isOtherName)
 	hasTime := !row.Submitted.IsZero() || !row.Extension.IsZero()
 	return t.List && t.Grouping == "" && hasOneName && hasTime && row.Commits == nil
 }

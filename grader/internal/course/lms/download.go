@@ -35,11 +35,9 @@ const (
 
 // A Submission is the files that one student or group handed in.
 type Submission struct {
-	System System
-	ID     string // the student's or group's name in the file names
-	Name   string
-	Email  string
-	Number string // identifies the student in the system; "" if unknown
+	System   System
+	Identity        // its ID is the student's or group's name in the file names
+	Number   string // identifies the student in the system; "" if unknown
 	// Late means that the system marked the submission as late.
 	Late      bool
 	Submitted time.Time // zero unless the download gives the time with a time zone

@@ -22,12 +22,10 @@ type GradeBook struct {
 
 // Person is a student in a grade book.
 type Person struct {
-	ID     string // the student's name as it appears in the names of downloaded submissions
-	Name   string
-	Email  string
-	Number string   // the user ID in Canvas, Moodle or GitHub; "" if a spreadsheet program rounded it
-	Names  []string // all identifiers that other files may use for the student
-	Group  string
+	Identity          // its ID is the student's name as it appears in the names of downloaded submissions
+	Number   string   // the user ID in Canvas, Moodle or GitHub; "" if a spreadsheet program rounded it
+	Names    []string // all identifiers that other files may use for the student
+	Group    string
 	// Submitted is the time of the submission as the system shows it; "" if it is unknown.
 	Submitted string
 	// Extension is the student's extended deadline, in the system's format, or "".

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/spreadsheet"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -95,9 +96,7 @@ type Change struct {
 
 // A Student is a row of the semester's table.
 type Student struct {
-	ID    string `json:"id"`
-	Name  string `json:"name,omitempty"`
-	Email string `json:"email,omitempty"`
+	lms.Identity
 	// Grades has the final points by the lab's name. It lacks the labs in which the student has no grade.
 	Grades   map[string]float64 `json:"grades"`
 	Excused  []string           `json:"excused,omitempty"`      // the labs that the student needn't do
@@ -111,7 +110,7 @@ const ExcusedCell = "excused"
 // formats points. A missing grade is an empty cell, and so is a total that lacks the grade of a started lab.
 func (o *Outcome) Table(format func(points float64) string) [][]string {
 	hasFreeDays := len(o.Students) > 0 && o.Students[0].FreeDays != nil
-	header := []string{"student", "name", "email"}
+	header := lms.IdentityColumns()
 	for _, lab := range o.Labs {
 		header = append(header, lab.Name)
 	}
@@ -122,7 +121,7 @@ func (o *Outcome) Table(format func(points float64) string) [][]string {
 
 	rows := [][]string{header}
 	for _, s := range o.Students {
-		row := []string{s.ID, s.Name, s.Email}
+		row := s.Cells()
 		sum, complete := 0.0, len(s.Grades) > 0
 		for _, lab := range o.Labs {
 			if slices.Contains(s.Excused, lab.Name) {
