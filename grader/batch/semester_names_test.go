@@ -108,7 +108,7 @@ func TestNamesakesWhoCannotBeToldApart(t *testing.T) {
 		"lab1/week1/lichen_LATE_815_2_lab.zip": correctZip(t, 815),
 		"lab1/week1/times.csv":                 "student,submitted\nlichen,2026-10-03 10:00\n",
 	})
-	c.expectError("lichen could be lichen (814) or lichen (815)")
+	c.expectQuestion(c.grade(), `"lichen" could be "lichen 814" or "lichen 815"`)
 }
 
 // Without a user number or an email address, the second namesake gets the ID "Wei Li 2".
@@ -196,7 +196,7 @@ func (c *testCourse) flagOf(o *semester.Outcome, text string) string {
 }
 
 func TestAnswerClosesOneQuestion(t *testing.T) {
-	questions := []string{"not used: Major", "not used: Note", "have fallen: bob", "no grade: cyd", "has no Go code: bob"}
+	questions := []string{`used: "Major"`, `used: "Note"`, "have fallen: bob", "no grade: cyd", "has no Go code: bob"}
 	for _, answered := range questions {
 		t.Run(answered, func(t *testing.T) {
 			c := newTestCourse(t)

@@ -103,7 +103,7 @@ func (a workspace) checkRemedy(r *rand.Rand) {
 		{"x.csv", "", "", "1.csv", "1 1.csv", "together with its own table"},
 		{"x.toml", "seeds.count = 2\n" + course, "seeds.count = 2\n" + course, "1 1.csv x.toml", "--regrade=accept", "the seeds.*--regrade=accept"},
 		{"x.toml", "late.max_days = 0\n" + course, course, "1 1.csv x.toml", "x.toml", "max_days. Delete it"},
-		{"x.toml", "safety.part_cap = 0.5\n" + course, "safety.part_cap = 0.5\n" + course, "1 1.csv x.toml", "--confirm=all", "part_cap.*--confirm all"},
+		{"x.toml", "safety.part_cap = 0.5\n" + course, "safety.part_cap = 0.5\n" + course, "1 1.csv x.toml", "--confirm=all", "part_cap.*--confirm q-"},
 	}
 
 	m := mistakes[r.IntN(len(mistakes))]

@@ -327,6 +327,11 @@ func (c *courseRoster) checkStrangers(r *review) {
 	}
 
 	question := i18n.Sprintf("Not in the roster, so they get no grade: %s. ", "不在学生名单里，所以没有成绩：%s。", i18n.Join(people, comma))
+	for _, s := range strangers {
+		if _, ambiguous := c.class.Find(s.ID); ambiguous != nil {
+			question = question.Add(i18n.Sprintf("%v. ", "%v。", i18n.Message(ambiguous)))
+		}
+	}
 	// If the deleted row named the team, nothing shows any more who shared the code.
 	others := r.mayBeMistakenFor(strangers)
 	losers := r.studentsWhere(func(g *Grade) bool {
@@ -335,6 +340,10 @@ func (c *courseRoster) checkStrangers(r *review) {
 	})
 	if losers != nil {
 		question = question.Add(i18n.Sprintf("This holds back the grades of %s. ", "这会暂缓 %s 的成绩。", formatStudents(losers...)))
+	}
+	if slices.ContainsFunc(strangers, func(s *roster.Student) bool { return s.Numbers[lms.Canvas] != "" }) {
+		question = question.Add(i18n.New("If someone has joined the course, save a new export from Canvas. ",
+			"如果有人新加入了课程，请保存一份从 Canvas 新导出的成绩册。"))
 	}
 	r.askAbout(losers, question.Add(i18n.Sprintf(
 		`If someone has left the course, keep their row, and write "yes" in its column "dropped". If someone is a student `+

@@ -377,7 +377,7 @@ func TestCourseKeepsTheGradeOfATeammateWhoStays(t *testing.T) {
 				return
 			}
 			c.expectQuestion(o, "holds back the grades of bob.")
-			c.expectQuestion(o, `If nobody is affected: --confirm 'lab1/`)
+			c.expectQuestion(o, `If nobody is affected: --confirm lab1/q-`)
 		})
 	}
 }
