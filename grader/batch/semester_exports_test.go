@@ -116,7 +116,8 @@ func TestExportSaysWhoIsEnrolled(t *testing.T) {
 		"roster.csv": "DELETE", "lab1/week1": "DELETE", "lab2/week1": "DELETE", "book.csv": twoLabs("Ada,,", "Bob,,"),
 		"lab1/week2/ada_812_1_lab.zip": zip("++++"), "lab1/teams.csv": "login,team\nAda@login,red\nBob@login,red\n",
 	})
-	c.expectTable(c.grade(), "ada,100,,100,2", "bob,100,,100,2")
+	isRealTeam := confirm(c.flagOf(c.grade(), "bob (red: ada)"))
+	c.expectTable(c.grade(isRealTeam), "ada,100,,100,2", "bob,100,,100,2")
 
 	// Ada leaves after she has submitted lab 2, and Cyd joins.
 	c.edit(map[string]string{
