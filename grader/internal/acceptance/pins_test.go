@@ -38,6 +38,9 @@ const (
 // checkers lists the code that judges a run. Weakening it changes no run of a correct program.
 var checkers = []string{
 	"internal/check", "internal/protocol", "internal/lab/script", "internal/sim/limits", "internal/sim/tester",
+	// These decide whether a violation fails its test, and what it costs.
+	"grader/run_coursetester.go", "grader/run_panics.go", "grader/run_unshared.go", "grader/verdict_advice.go",
+	"internal/lab/score",
 }
 
 // pinnedPrograms lists the programs whose runs are pinned: in the demandingTests of their lab, or else in all tests.
@@ -54,7 +57,8 @@ func TestRunsArePinned(t *testing.T) {
 	if change := currentPins(t).Since(recordedPins(t)); !change.IsZero() {
 		t.Errorf("grades may have changed, because the hashes differ from grader/%s.\n%v"+
 			"If you meant this, run the following command, and read the diff of verdicts.txt:\n"+
-			"    make verdicts AFFECTED=1", pinsFile, change)
+			"    make verdicts AFFECTED=1\n"+
+			"If you changed no code, then this release of Go may give other runs. Run the same command.", pinsFile, change)
 	}
 }
 
