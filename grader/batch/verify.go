@@ -57,6 +57,9 @@ type Verification struct {
 	Other []string `json:"other,omitempty"`
 	// Left is the number of tests that ran now but are missing from the stored result.
 	Left int `json:"left,omitempty"`
+	// UnconfirmedTotal is set if the stored result has a total with hidden tests that may be true or forged. It does not
+	// affect the field Same.
+	UnconfirmedTotal bool `json:"unconfirmedTotal,omitempty"`
 	// Interpreted contains the outcome of each failing run in the WebAssembly interpreter. The method Interpret sets
 	// it. It does not affect the field Same.
 	Interpreted []InterpretedRun `json:"interpreted,omitzero"`

@@ -123,16 +123,19 @@ func (v *Verification) compareCoursePoints(was, is *Grade) {
 	}
 }
 
-// checkTotal checks the total that includes hidden tests. The result doesn't name these tests, so the total can't be
-// calculated again. But it can't exceed the points that the code earns in all tests of the lab.
+// checkTotal checks the total that includes hidden tests. The result doesn't name these tests, so the total can be
+// confirmed only if it covers the whole lab. A total of some parts could be that of any other parts.
 func (v *Verification) checkTotal(was, all *grader.Result) {
 	course := new(Course)
 	if was.Further != nil {
 		course = extraTestsAsAdvice(was.Edition)
 	}
-	if earned, _ := course.Apply(v.lab, all, time.Time{}); round(was.Total.Points) > round(earned.Points) {
+	switch earned, _ := course.Apply(v.lab, all, time.Time{}); {
+	case round(was.Total.Points) > round(earned.Points):
 		v.ofGrade.add("total with the hidden tests: the record says %v, but all tests together earn only %v",
 			was.Total.Points, earned.Points)
+	case (Sum{round(was.Total.Points), round(was.Total.Max)}) != sumOf(earned):
+		v.UnconfirmedTotal = true
 	}
 }
 

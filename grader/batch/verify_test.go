@@ -360,6 +360,26 @@ func TestVerifyAnswers(t *testing.T) {
 	}
 }
 
+// A forger whose hidden test fails can report the total of other tests, which the code passes.
+func TestVerifyConfirmsOnlyTheTotalOfTheWholeLab(t *testing.T) {
+	p := floorProgram(t, "only_harm = True")
+	all := mustGrade(t, p, grader.Spec{})
+	for total, want := range map[grader.Total]bool{
+		{Points: all.Points, Max: all.Max}:    false,
+		{Points: all.Points, Max: all.Points}: true,
+	} {
+		res := all.Only(func(t *grader.TestResult) bool { return t.Name == "a" })
+		res.Total = &total
+		v, err := VerifyResult(t.Context(), p, res)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !v.Same || v.UnconfirmedTotal != want {
+			t.Errorf("%+v: UnconfirmedTotal = %t, want %t; differences: %q", total, v.UnconfirmedTotal, want, v.Differences)
+		}
+	}
+}
+
 func TestRevisionOfARelease(t *testing.T) {
 	for release, want := range map[string]string{
 		"v0.15.0":                                  "v0.15.0",

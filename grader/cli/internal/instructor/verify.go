@@ -94,6 +94,7 @@ three answers:
 RESULT.json is a stored batch result (results/records/KEY.json), a file saved by the
 website, or the output of grade --json. For the last one, also name the submission's
 folder. The exit code is 1 for another grade, or if the same releases give other runs.
+It is 4 if the result has a total with hidden tests that can't be confirmed.
 
 For an appeal, --interpreter also repeats each failing run without compiling it to
 machine code. This shows whether a bug in that compiler caused the failure, and may take
@@ -107,6 +108,7 @@ minutes. The exit code is 4 if nothing differs but some runs could not be repeat
 
 RESULT.json 可以是批次保存的结果（results/records/KEY.json）、网站保存的文件，或 grade --json
 的输出。最后一种还需要给出提交所在的文件夹。成绩不同，或版本相同而运行不同时，退出码为 1。
+如果结果里含隐藏测试的总分无法确认，退出码为 4。
 
 处理申诉时，--interpreter 还会把每次失败的运行解释执行一遍，不编译成机器码，以判断失败
 是否由这个编译器的缺陷造成。这可能需要几分钟。如果没有不同之处，但有的运行未能重跑，
@@ -157,7 +159,7 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 	switch different, undecided := countUnconfirmed(v.Interpreted); {
 	case !v.Same || different > 0:
 		return session.ExitWith(session.ExitFailed)
-	case undecided > 0:
+	case undecided > 0 || v.UnconfirmedTotal:
 		return session.ExitWith(session.ExitInternal)
 	}
 	return nil

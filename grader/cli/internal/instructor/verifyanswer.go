@@ -31,6 +31,11 @@ func (c *Commands) printVerification(v *batch.Verification, arguments string) {
 		c.Print("%d tests are not in the result, so they were not compared.\n",
 			"结果里没有另外 %d 项测试，所以没有比较。\n", v.Left)
 	}
+	if v.UnconfirmedTotal {
+		c.Print("The total with hidden tests is not confirmed, because the result doesn't name these tests.\n"+
+			"To get the true total, grade the code with --course.\n",
+			"结果里没有写明哪些测试被隐藏，所以含隐藏测试的总分未经确认。\n要得到真实的总分，请用 --course 为这份代码评分。\n")
+	}
 	if v.Answer == batch.Identical && !v.ComparedTexts {
 		c.Print("Explanations and other texts were not compared. That needs a batch's result with the same versions and tests.\n",
 			"没有比较解释等文字。只有批次保存的结果，在版本和测试都相同时，才会比较这些文字。\n")
