@@ -79,10 +79,19 @@ func isTermName(name string) bool { return strings.Contains(strings.ToLower(name
 // another word for terms, so a check of the term can't be recognized.
 func hasNoTermName(site rpc.Site) bool {
 	args, reply := rpc.Struct(site.ArgsType), rpc.Struct(site.ReplyType)
-	hasTerm := func(message *types.Struct) bool {
-		return slices.ContainsFunc(slices.Collect(message.Fields()), func(f *types.Var) bool { return isTermName(f.Name()) })
+	return reply != nil && !hasTermField(reply) && (args == nil || !hasTermField(args))
+}
+
+// hasTermField reports whether a message or a header in it has a field with "term" in its name. It follows no pointers,
+// so a recursive type ends the search.
+func hasTermField(message *types.Struct) bool {
+	for f := range message.Fields() {
+		header, _ := f.Type().Underlying().(*types.Struct)
+		if isTermName(f.Name()) || (header != nil && hasTermField(header)) {
+			return true
+		}
 	}
-	return reply != nil && !hasTerm(reply) && (args == nil || !hasTerm(args))
+	return false
 }
 
 // needsNoTermCheck reports whether n appears to run only if the RPC failed or the reply has a newer term. In these

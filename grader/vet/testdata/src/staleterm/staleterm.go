@@ -275,3 +275,16 @@ func (rf *Raft) otherWordForTerm(peer int, epoch func() int) {
 		rf.leader = true
 	}
 }
+
+// The term may be in a header that all messages share.
+func (rf *Raft) termInHeader(peer int) {
+	type Header struct{ Term int }
+	type message struct{ Header }
+	args, reply := &message{}, &message{}
+	ok := rf.peers[peer].Call("Raft.X", args, reply)
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if ok {
+		rf.leader = true // want `rf.leader is changed after the RPC`
+	}
+}
