@@ -710,5 +710,9 @@ func TestCourseIgnoresHandouts(t *testing.T) {
 	for _, name := range []string{"syllabus.pdf", "lab1/Handout.PDF", "lab1/figure.png"} {
 		writeFile(t, filepath.Join(c.dir, name), []byte("%PDF"))
 	}
-	c.expectTable(c.gradeIntoOldResults(), "ada,100,100,200,2", "bob,100,90,190,0")
+	o := c.gradeIntoOldResults()
+	c.expectTable(o, "ada,100,100,200,2", "bob,100,90,190,0")
+	if len(o.SetAside) != 3 {
+		t.Errorf("the run lists %q as ignored, want all three files", o.SetAside)
+	}
 }

@@ -20,7 +20,7 @@ type Course struct {
 	Tables []string // the other tables directly in Dir, which must be such exports
 	Labs   []*Lab   // sorted by name
 	// SetAside lists the files and folders that don't count, because the instructor began their names with "_",
-	// and the folders of tests that no lab uses.
+	// the folders of tests that no lab uses, and documents such as a handout.
 	SetAside []string
 
 	results   string   // the results folder of this run, which may not be marked yet
@@ -142,7 +142,10 @@ func (c *Course) add(e entry) error {
 		return ErrEmpty(e.path)
 	case e.isDir:
 		return errStray(e.path, i18n.Sprintf("a lab's folder must contain %s", "实验的文件夹里必须有 %s", CourseFile))
-	case e.name == SettingsFile || e.name == VersionsFile || e.name == HistoryFile || isHandout(e.name):
+	case e.name == SettingsFile || e.name == VersionsFile || e.name == HistoryFile:
+		return nil
+	case isHandout(e.name):
+		c.SetAside = append(c.SetAside, e.path)
 		return nil
 	case isRoster(e.name) && c.Roster != "":
 		return i18n.Errorf("there are two rosters, %s and %s. Keep one of them",
@@ -184,6 +187,7 @@ func (c *Course) readLab(dir entry) (*Lab, error) {
 		case isTable(e.name):
 			lab.Tables = append(lab.Tables, e.path)
 		case isHandout(e.name):
+			c.SetAside = append(c.SetAside, e.path) // a document may be meant as a list of extensions
 		case !slices.Contains([]string{CourseFile, LabLockFile, HistoryFile}, e.name):
 			return nil, errStray(e.path, i18n.Sprintf(
 				"a lab's folder contains only %s, tables, and a folder for each download, such as %s",
