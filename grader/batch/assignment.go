@@ -34,7 +34,7 @@ func newAssignment(c *Course, lab *grader.Lab, year classYear) *assignment {
 
 // assignmentFor builds an assignment without a results folder. Only the course file can supply the year then.
 func (c *Course) assignmentFor(lab *grader.Lab) *assignment {
-	return newAssignment(c, lab, decideYear(c, &Spec{Profile: c.Profile}, nil))
+	return newAssignment(c, lab, decideYear(c, &Spec{Edition: c.Edition}, nil))
 }
 
 // rebuild returns the same class's assignment for other settings or another version of the lab. It keeps the year.
@@ -68,21 +68,21 @@ type classYear struct {
 // built is listed with the same tests as most others. `records` is nil if only the names matter.
 func decideYear(c *Course, spec *Spec, records map[string]*Record) classYear {
 	return classYear{
-		ofNames: cmp.Or(c.Profile, spec.Year),
+		ofNames: cmp.Or(c.Edition, spec.Year),
 		ofTests: cmp.Or(spec.year(), mostFrequentYear(records)),
 	}
 }
 
 // year returns the class's course year, configured or detected, or "" if it has none.
-func (s *Spec) year() string { return cmp.Or(s.Profile, s.Year) }
+func (s *Spec) year() string { return cmp.Or(s.Edition, s.Year) }
 
 // courseYear returns the year of MIT's course for which the submission was graded: the configured year, or else the
 // year that was detected from the code. It returns "" if none is configured and the submission could not be built.
 func (r *Record) courseYear() string {
 	if r.Result == nil {
-		return r.Spec.Profile
+		return r.Spec.Edition
 	}
-	return cmp.Or(r.Spec.Profile, r.Result.Edition)
+	return cmp.Or(r.Spec.Edition, r.Result.Edition)
 }
 
 // mostFrequentYear returns the course year that most of the records were graded for, or "" if none has a year.
@@ -183,10 +183,10 @@ func (a *assignment) wantedSpec(goRelease string, old *Spec) (Spec, error) {
 	}
 
 	s := Spec{
-		Grader: Version(), Go: goRelease, Lab: lab.Name, Hash: lab.Hash, Profile: c.Profile,
+		Grader: Version(), Go: goRelease, Lab: lab.Name, Hash: lab.Hash, Edition: c.Edition,
 		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder, Rules: score.Rules,
 	}
-	if c.Profile == "" {
+	if c.Edition == "" {
 		s.Year = a.year.ofNames
 	}
 	if c.Raft.IsReference() {
@@ -216,7 +216,7 @@ func (a *assignment) wantedSpec(goRelease string, old *Spec) (Spec, error) {
 
 // evidence returns the settings that tell the lab and the year.
 func (c *Course) evidence() courselabs.Class {
-	return courselabs.Class{Edition: c.Profile, Parts: c.Parts, Names: c.PartNames()}
+	return courselabs.Class{Edition: c.Edition, Parts: c.Parts, Names: c.PartNames()}
 }
 
 // labTests returns the tests of all parts of a lab.

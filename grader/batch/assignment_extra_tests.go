@@ -16,14 +16,14 @@ import (
 // isAdvisory reports whether t costs no points because MIT's lab lacks it and the course file sets tests.further =
 // "advice".
 func (a *assignment) isAdvisory(lab *grader.Lab, t *script.Test) bool {
-	return a.course.Tests.Further == extraAdvice && !lab.InCourse(t, a.course.Profile)
+	return a.course.Tests.Further == extraAdvice && !lab.InCourse(t, a.course.Edition)
 }
 
 // coursePoints returns the points of t if only MIT's tests count. The tests of one MIT part have equal shares of the
 // points of the lab's parts in which they are. For example, the eight tests of 3C share the 35 points of "persistence"
 // and "partition", even if the course grades only one of the two.
 func (a *assignment) coursePoints(lab *grader.Lab, t *script.Test) float64 {
-	year := a.course.Profile
+	year := a.course.Edition
 	points, tests := 0.0, 0
 	for _, p := range lab.Parts {
 		isShared := func(alias string) bool {

@@ -121,11 +121,11 @@ func (r *nameResolver) resolvePart(use nameUse) []string {
 	if parts == nil {
 		r.names.ambiguous = cmp.Or(r.names.ambiguous, c.ambiguousNameError(r.lab, use, years))
 	}
-	if c.Profile != "" && !slices.Contains(years, c.Profile) {
+	if c.Edition != "" && !slices.Contains(years, c.Edition) {
 		r.names.notes = append(r.names.notes, i18n.Sprintf(
 			"%s: %s has no part %s, so the name selects %s, as in other years. Check the name and the setting edition",
 			"%s：%s 没有 %s 部分，所以这个名称按其他年份的含义选择 %s。请检查这个名称和 edition 设置",
-			use.setting, c.Profile, name, strings.Join(parts, ", ")))
+			use.setting, c.Edition, name, strings.Join(parts, ", ")))
 	}
 	return parts
 }
@@ -140,9 +140,9 @@ func (c *Course) ambiguousNameError(lab *grader.Lab, use nameUse, years []string
 
 	remedy := i18n.New(`Write edition = "YEAR" at the top of the file, with one of these years`,
 		`请在文件开头写上 edition = "YEAR"，YEAR 是上述年份之一`)
-	if c.Profile != "" {
+	if c.Edition != "" {
 		remedy = i18n.Sprintf("Your edition %s has no such part, so write the part's name as in grade list",
-			"你设置的 edition（%s）没有这个部分，请改用 grade list 里的名称", c.Profile)
+			"你设置的 edition（%s）没有这个部分，请改用 grade list 里的名称", c.Edition)
 	}
 	return &CourseError{Key: use.setting, Msg: i18n.Sprintf(
 		"%s is ambiguous: it means %v. %v", "%s 有歧义：%v。%v", use.part(), i18n.Join(meanings, comma), remedy)}

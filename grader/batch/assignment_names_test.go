@@ -47,7 +47,7 @@ func emptyGrade(t *testing.T, lab *grader.Lab, c *Course) *Grade {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return c.assignmentFor(lab).score(lab.ForEdition(c.Profile), Entry{}, &Record{Spec: spec})
+	return c.assignmentFor(lab).score(lab.ForEdition(c.Edition), Entry{}, &Record{Spec: spec})
 }
 
 func TestCourseSelectsTheTestsOfTheCommandLine(t *testing.T) {

@@ -131,7 +131,7 @@ func (a *assignment) validateExtraTests(file string) error {
 	if len(counted) == 0 {
 		return &CourseError{File: file, Key: "tests.further", Msg: i18n.Sprintf(
 			"%s has none of the tests of the lab %s, so nothing would count. Choose another lab or course year (edition), or remove this setting",
-			"%s 没有实验 %s 的任何一项测试，所以没有测试可以计分。请换一个实验或课程年份（edition），或删除这项设置", a.course.Profile, a.lab.Name)}
+			"%s 没有实验 %s 的任何一项测试，所以没有测试可以计分。请换一个实验或课程年份（edition），或删除这项设置", a.course.Edition, a.lab.Name)}
 	}
 
 	for _, list := range []struct {
@@ -158,7 +158,7 @@ func (a *assignment) validateExtraTests(file string) error {
 				en = "%s has no test like %s"
 				zh = "%s 没有与 %s 对应的测试"
 			}
-			return &CourseError{File: file, Key: list.key, Msg: i18n.Sprintf(en, zh, a.course.Profile, name).Add(i18n.New(
+			return &CourseError{File: file, Key: list.key, Msg: i18n.Sprintf(en, zh, a.course.Edition, name).Add(i18n.New(
 				", and extra tests cost no points. Remove it here, or remove tests.further",
 				"，而额外测试不计分。请在这里删除它，或删除 tests.further"))}
 		}

@@ -43,9 +43,9 @@ type Course struct {
 	Assignment string   `toml:"assignment"`
 	Lab        string   `toml:"lab"`   // a built-in lab, or a lab's folder relative to the course file
 	Parts      []string `toml:"parts"` // the parts to grade; empty means all
-	// Profile is the course year: the version of MIT's labs that all submissions are based on, such as "6.5840-2024".
+	// Edition is the course year: the version of MIT's labs that all submissions are based on, such as "6.5840-2024".
 	// If it is "", the year is detected from the submissions.
-	Profile string      `toml:"edition"`
+	Edition string      `toml:"edition"`
 	Raft    grader.Raft `toml:"raft"` // the Raft that a service such as kv runs on; "" means the student's
 	// Modules are the modules that students may import, as path@version. They must be in
 	// the module cache of each machine that grades.
@@ -416,8 +416,8 @@ func (c *Course) check() error {
 	}
 
 	switch {
-	case c.Profile != "" && !slices.Contains(submission.Editions(), c.Profile):
-		return choice("edition", submission.Editions(), c.Profile)
+	case c.Edition != "" && !slices.Contains(submission.Editions(), c.Edition):
+		return choice("edition", submission.Editions(), c.Edition)
 	case !c.Raft.Known():
 		return choice("raft", grader.Rafts(), c.Raft)
 	case c.Seeds.First != 0 && c.Seeds.FirstEnv != "":
@@ -436,7 +436,7 @@ func (c *Course) check() error {
 		return choice("groups", []string{"teams", "sections"}, c.Groups)
 	case c.Tests.Further != "" && c.Tests.Further != extraCount && c.Tests.Further != extraAdvice:
 		return choice("tests.further", []string{extraCount, extraAdvice}, c.Tests.Further)
-	case c.Tests.Further == extraAdvice && c.Profile == "":
+	case c.Tests.Further == extraAdvice && c.Edition == "":
 		return bad("tests.further", "the course's tests differ from year to year. Set the course year, such as edition = %q",
 			"课程的测试每年不同。请设置课程年份，例如 edition = %q", courseyear.Newest)
 	case isOutOfRange(c.Safety.PartCap, 0, 100):

@@ -17,7 +17,7 @@ type TestRules struct {
 	FullMarks []string `toml:"full_marks" kind:"tests"` // tests whose points every graded submission gets
 	// EnforceAdvice lists tests that fail if they produce advice, which is a remark that normally costs no points.
 	EnforceAdvice []string `toml:"enforce_advice" kind:"tests"`
-	// Further controls the extra tests: the ones that MIT's lab doesn't have in the year that Course.Profile names.
+	// Further controls the extra tests: the ones that MIT's lab doesn't have in the year that Course.Edition names.
 	// With the value "advice", they cost no points. With "count", the default, they count like all other tests.
 	Further string `toml:"further"`
 }

@@ -68,7 +68,7 @@ func TestStoredCourseWithOldNames(t *testing.T) {
 		raft       grader.Raft
 	}{
 		{"profile = '6.5840-2024'\nraft = 'core'", "6.5840-2024", grader.ReferenceRaft},
-		{"Profile = '6.5840-2024'\nEdition = 'raftlab'", "raftlab", ""},
+		{"Edition = '6.5840-2024'\nEdition = 'raftlab'", "raftlab", ""},
 		{"Raft = 'own'", "", grader.SubmittedRaft},
 	} {
 		if _, err := ParseCourse("x.toml", []byte(x.text+rest)); err == nil {
@@ -78,7 +78,7 @@ func TestStoredCourseWithOldNames(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := fmt.Sprintf("%s %s %v %v", c.Profile, c.Raft, c.Due.UTC(), c.Points)
+		got := fmt.Sprintf("%s %s %v %v", c.Edition, c.Raft, c.Due.UTC(), c.Points)
 		if want := fmt.Sprintf("%s %s 2026-10-01 21:59:00 +0000 UTC map[faults/walk:3]", x.year, x.raft); got != want {
 			t.Errorf("%q: got %s, want %s", x.text, got, want)
 		}

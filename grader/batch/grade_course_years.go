@@ -27,7 +27,7 @@ func (b *GradeBook) countedLabFinder(m *Manifest) func(*Record) *grader.Lab {
 
 	return func(r *Record) *grader.Lab {
 		lab := labOf(r).ForEdition(cmp.Or(r.courseYear(), f.assignment.year.ofTests))
-		if r.Spec.Profile != "" && r.Result != nil {
+		if r.Spec.Edition != "" && r.Result != nil {
 			// The result was planned for the class's year. It stays valid even if an older lab had other parts.
 			return withoutParts(lab, absentIn(r.Result))
 		}

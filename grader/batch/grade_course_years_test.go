@@ -25,7 +25,7 @@ func TestPartsThatAYearLacks(t *testing.T) {
 		spec  Spec
 		most  float64
 		notes int
-	}{{Spec{Profile: year}, 80, 0}, {Spec{Year: year}, 80, 0}, {Spec{}, 100, 1}} {
+	}{{Spec{Edition: year}, 80, 0}, {Spec{Year: year}, 80, 0}, {Spec{}, 100, 1}} {
 		c.spec.Hash = lab.Hash
 		a := newAssignment(new(Course), lab, classYear{ofTests: year})
 		b := &GradeBook{folder: &folder{assignment: a, spec: &c.spec, course: a.course}}

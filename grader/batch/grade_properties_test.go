@@ -97,7 +97,7 @@ func randomCourse(rng *rand.Rand, tests []string) Course {
 		c.Points[name] = float64(rng.IntN(10))
 	}
 	if rng.IntN(4) == 0 {
-		c.Profile, c.Tests.Further = "6.5840-2024", extraAdvice
+		c.Edition, c.Tests.Further = "6.5840-2024", extraAdvice
 	}
 	if rng.IntN(4) == 0 {
 		c.Safety.PartCap = new(50.0)

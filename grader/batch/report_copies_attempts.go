@@ -163,7 +163,7 @@ func (r *workReader) parse(name string) (parsedProgram, error) {
 
 	spec := r.folder.spec
 	code, files, err := similar.Read(submission.Source{
-		Files: stored.FS(), Folder: spec.Folder, Edition: spec.Profile,
+		Files: stored.FS(), Folder: spec.Folder, Edition: spec.Edition,
 		Lab: r.lab.Submission(), OnReference: spec.Raft.IsReference(), GoVersion: spec.Go,
 	}, r.given)
 	return parsedProgram{code, files}, err

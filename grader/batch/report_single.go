@@ -78,7 +78,7 @@ func (c *Course) Sheet(lab *grader.Lab, res *grader.Result, now time.Time, o rep
 // version for the submission's course year.
 func (c *Course) SheetOfError(err error, lab *grader.Lab, now time.Time, o report.Options) *export.Sheet {
 	a := c.assignmentFor(lab)
-	lab = withoutParts(lab, courselabs.AbsentParts(lab, c.Profile))
+	lab = withoutParts(lab, courselabs.AbsentParts(lab, c.Edition))
 	g := a.score(lab, Entry{}, &Record{Verdict: verdict.NoBuild, Spec: Spec{Rules: score.Rules, Parts: a.gradedParts()}})
 
 	s := export.OfError(err, lab, o)

@@ -56,7 +56,7 @@ func regradeOtherLab() i18n.Text {
 // checkYear lists the students who lose a part that their year lacks, or who got other tests than the class.
 func (r *review) checkYear() {
 	f := r.folder
-	if f.spec.Profile != "" {
+	if f.spec.Edition != "" {
 		return
 	}
 

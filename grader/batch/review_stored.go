@@ -37,11 +37,11 @@ func (r *review) checkMisreadNames() (misread []string) {
 		"请用 --regrade 预览更正后的成绩，用 --regrade=accept 采用")
 	if names.ambiguous != nil {
 		// Propose the year of the stored results as the setting "edition", and read the names again with it.
-		course.Profile = cmp.Or(course.Profile, year.ofTests)
+		course.Edition = cmp.Or(course.Edition, year.ofTests)
 		year = decideYear(&course, r.folder.spec, nil)
 		names = namesByYear{}.resolve(&course, lab, year.ofNames)
 		remedy = i18n.Sprintf("Add edition = %q to the course file, and pass it with --course. %v",
-			"请在课程文件里加上 edition = %q，并用 --course 给出。%v", course.Profile, remedy)
+			"请在课程文件里加上 edition = %q，并用 --course 给出。%v", course.Edition, remedy)
 	}
 	if err := names.ambiguous; err != nil {
 		r.askAboutClass(i18n.Sprintf("All grades may be wrong: %v, and add --regrade",

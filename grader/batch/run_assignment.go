@@ -32,7 +32,7 @@ func (b *batchRun) chooseAssignment() (year string, err error) {
 		}
 	}
 
-	if o.Course.Profile != "" {
+	if o.Course.Edition != "" {
 		return "", nil
 	}
 	year, err = class.Year(b.lab)

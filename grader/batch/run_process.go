@@ -174,7 +174,7 @@ func (j *Job) grade(
 	}
 
 	src := submission.Source{
-		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
+		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Edition, OnReference: j.Spec.Raft.IsReference(),
 		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all modules
 	}
 	src.Edition = cmp.Or(src.Edition, courselabs.EditionFor(lab, src, j.Spec.Year))

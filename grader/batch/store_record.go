@@ -61,10 +61,10 @@ type Spec struct {
 	Lab    string   `json:"lab"`             // the lab's name
 	Hash   string   `json:"labHash"`         // the SHA-256 of the lab's tests
 	Parts  []string `json:"parts,omitempty"` // the parts to grade; empty means all
-	// Profile is the year of MIT's course, such as "6.5840-2024". If it is "", the year is detected from the
+	// Edition is the year of MIT's course, such as "6.5840-2024". If it is "", the year is detected from the
 	// submission.
-	Profile string `json:"profile,omitempty"`
-	// Year is the course year that was detected for the whole class, if Profile is "". It decides which parts and tests
+	Edition string `json:"profile,omitempty"`
+	// Year is the course year that was detected for the whole class, if Edition is "". It decides which parts and tests
 	// count. It is "" if the year makes no difference and is uncertain, or if it was never detected.
 	Year string `json:"year,omitempty"`
 	// Raft is grader.ReferenceRaft if services run on the reference Raft, or "" if they run on the student's.
@@ -281,7 +281,7 @@ func (s *Spec) changes(now *Spec) []i18n.Text {
 	}{
 		{"the tests of the lab", "实验的测试", a.Hash, b.Hash},
 		{"the parts", "评分的部分", fmt.Sprint(a.Parts), fmt.Sprint(b.Parts)},
-		{"the course year", "课程年份", [2]string{a.Profile, a.Year}, [2]string{b.Profile, b.Year}},
+		{"the course year", "课程年份", [2]string{a.Edition, a.Year}, [2]string{b.Edition, b.Year}},
 		{"the Raft below the service", "服务所用的 Raft", a.Raft, b.Raft},
 		{"the modules", "允许的模块", fmt.Sprint(a.Modules), fmt.Sprint(b.Modules)},
 		{"the folder in the submissions", "提交里的文件夹", a.Folder, b.Folder},

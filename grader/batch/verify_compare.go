@@ -141,7 +141,7 @@ func (v *Verification) checkTotal(was, all *grader.Result) {
 
 // extraTestsAsAdvice returns a course of the given year with tests.further = "advice".
 func extraTestsAsAdvice(year string) *Course {
-	return &Course{Profile: year, Tests: TestRules{Further: extraAdvice}}
+	return &Course{Edition: year, Tests: TestRules{Further: extraAdvice}}
 }
 
 // decodeJSON decodes valid JSON into maps, slices and scalars.

@@ -40,7 +40,7 @@ type Error struct {
 	server string        // the server's URL, without credentials
 	waited time.Duration // for Unreachable, NoWorkers and OnlyOthers: the time spent waiting
 	ours   string        // for otherGrader and OnlyOthers: the version of this process
-	theirs string        // for otherGrader and OnlyOthers: the version of the other side, or "" if it is unknown
+	theirs string        // for otherGrader and OnlyOthers: the version of the other side
 	cause  error         // the cause, if there is one
 
 	text i18n.Text // if not empty, it replaces the general message for the Kind
@@ -98,13 +98,9 @@ func (e *Error) message() i18n.Text {
 			"%s 的队列已满：%v。\n请腾出服务器的磁盘空间，或提高限额：服务器的 max_file_store、账户的 max_file，或 RAFTLAB 各个流的 max_bytes。",
 			e.server, cause)
 	case otherGrader:
-		theirs := i18n.Verbatim(e.theirs)
-		if e.theirs == "" {
-			theirs = i18n.New("an earlier release", "更早的版本")
-		}
 		return i18n.Sprintf(
-			"the batch that is running at %s has work for %v, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
-			"%s 上正在运行的批次需要 %v，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.server, theirs, e.ours)
+			"the batch that is running at %s has work for %s, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
+			"%s 上正在运行的批次需要 %s，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.server, e.theirs, e.ours)
 	case NoWorkers:
 		return i18n.Sprintf("no worker answered at %s for %v. Start some: grade batch worker --queue URL",
 			"%s 上 %v 没有 worker 应答。请启动：grade batch worker --queue URL", e.server, e.waited)

@@ -268,7 +268,7 @@ func TestJobsOfAnEarlierRelease(t *testing.T) {
 	ended := startWorker(t, newWorker(t, o))
 	var answer *nats.Msg
 	err := q.retry(t.Context(), func(ctx context.Context) (err error) {
-		answer, err = q.nc.RequestWithContext(ctx, pingSubject, nil) // the ping of earlier releases
+		answer, err = q.nc.RequestWithContext(ctx, pingSubject, []byte("v0.0.0-other"))
 		return err
 	})
 	if err != nil {
@@ -284,7 +284,7 @@ func TestJobsOfAnEarlierRelease(t *testing.T) {
 	if released.Grader != batch.Version() {
 		t.Fatalf("the answer has Grader = %q, want %q", released.Grader, batch.Version())
 	}
-	if err := <-ended; err == nil || !strings.Contains(err.Error(), "work for an earlier release") {
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), "work for v0.0.0-other") {
 		t.Errorf("with a batch: %v", err)
 	}
 }

@@ -112,7 +112,7 @@ func (w *Worker) Work(ctx context.Context) error {
 func (k *workerState) name() string { return graderName(batch.Version(), k.w.GoRelease) }
 
 // answerPing tells a batch that this worker is alive, and whether it can grade. A ping contains the version that the
-// batch needs. Earlier releases send an empty ping.
+// batch needs.
 func (k *workerState) answerPing(m *nats.Msg) {
 	if needed := string(m.Data); needed != k.name() {
 		k.otherBatch.Store(&needed)

@@ -37,7 +37,7 @@ func interpretResult(
 		return err
 	}
 
-	spec := batch.Spec{Profile: src.Edition, Raft: original.Raft, Limits: batch.DefaultLimits()}
+	spec := batch.Spec{Edition: src.Edition, Raft: original.Raft, Limits: batch.DefaultLimits()}
 	r := &batch.Record{Result: original, Spec: spec}
 	return v.Interpret(ctx, []string{self, gradingCommandName}, r, files, lab, release)
 }

@@ -19,7 +19,7 @@ func (c *Session) NamesLab(course *batch.Course) bool { return c.Lab != "" || co
 
 // ClassOf returns the settings of a course that tell its lab and year.
 func ClassOf(course *batch.Course) courselabs.Class {
-	return courselabs.Class{Edition: course.Profile, Parts: course.Parts, Names: course.PartNames()}
+	return courselabs.Class{Edition: course.Edition, Parts: course.Parts, Names: course.PartNames()}
 }
 
 // OpenCourseLab opens the lab that --lab names, or else the lab of the course. file is the name of the course file for

@@ -243,7 +243,7 @@ func labToPack(t *testing.T, file, code string) string {
 
 	co, err := openCheckout(code, "", nil)
 	mustSucceed(t, err)
-	course.Profile = co.Year().Name
+	course.Edition = co.Year().Name
 	name, err := session.ClassOf(course).Lab()
 	mustSucceed(t, err)
 	return name
@@ -372,7 +372,7 @@ func passingResult(j *batch.Job) (*grader.Result, error) {
 	}
 	lab := sharedLab(j.Spec.Lab)
 	src := submission.Source{Files: files.FS(), Dir: "."}
-	src.Edition = cmp.Or(j.Spec.Profile, courselabs.EditionFor(lab, src, j.Spec.Year))
+	src.Edition = cmp.Or(j.Spec.Edition, courselabs.EditionFor(lab, src, j.Spec.Year))
 	e, err := courselabs.Recognize(lab, src)
 	if err != nil {
 		return nil, err

@@ -150,7 +150,7 @@ func (c *Commands) chooseCILab(dir string, course *batch.Course) (string, error)
 		return bundled, nil
 	case course != nil:
 		g := &grading{course: course}
-		g.edition = course.Profile
+		g.edition = course.Edition
 		g.raft = string(course.Raft)
 		err := c.chooseCourseLab(g, []string{dir})
 		return c.Lab, err

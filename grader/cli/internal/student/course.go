@@ -43,7 +43,7 @@ func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
 
 	c.Lab = cmp.Or(c.Lab, course.Lab)
 	g.course = course
-	g.edition = cmp.Or(g.edition, course.Profile)
+	g.edition = cmp.Or(g.edition, course.Edition)
 	if course.Raft.IsReference() {
 		g.raft = string(course.Raft)
 	}
@@ -84,8 +84,8 @@ func (c *Commands) checkCourse(g *grading, course *batch.Course, file string) er
 	if err != nil {
 		return err
 	}
-	if course.Profile == "" && year != courseyear.Own {
-		course.Profile = year
+	if course.Edition == "" && year != courseyear.Own {
+		course.Edition = year
 	}
 	g.edition = cmp.Or(g.edition, courselabs.EditionFor(g.lab, g.source, year))
 	g.source.Edition = g.edition

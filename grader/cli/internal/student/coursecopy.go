@@ -37,7 +37,7 @@ func (c *Commands) validateCourse(course *batch.Course, file string, lab *grader
 // returns the entries of feedback.hidden that it left out.
 func withoutRemovedTests(course *batch.Course, lab *grader.Lab) (rest batch.Course, missing []string) {
 	removed := func(name string) bool {
-		return mayHide(course.Feedback.Hidden, name) && !hasMatch(lab, course.Profile, name)
+		return mayHide(course.Feedback.Hidden, name) && !hasMatch(lab, course.Edition, name)
 	}
 	for _, pattern := range course.Feedback.Hidden {
 		if removed(pattern) {
@@ -65,7 +65,7 @@ func mayHide(hidden []string, name string) bool {
 
 // hasMatch reports whether a name or pattern from a course file matches a part or a test of the lab.
 func hasMatch(lab *grader.Lab, year, pattern string) bool {
-	course := batch.Course{Profile: year}
+	course := batch.Course{Edition: year}
 	course.Feedback.Hidden = []string{pattern}
 	return course.Validate("", lab) == nil
 }

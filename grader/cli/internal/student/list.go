@@ -62,7 +62,7 @@ func (c *Commands) ListCommand() *cobra.Command {
 func (g *grading) listedEdition() *submission.Edition {
 	year := g.edition
 	if g.course != nil {
-		year = g.course.Profile
+		year = g.course.Edition
 	}
 	ofCode := recognizeCode(g.lab.Submission(), g.source.Dir, year)
 	return cmp.Or(ofCode, g.lab.Submission().Edition(year), &submission.Edition{Name: year})
