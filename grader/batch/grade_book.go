@@ -280,7 +280,7 @@ type Upload struct {
 type StudentChange struct {
 	ID string `json:"id"`
 	lms.Change
-	Nothing bool `json:"nothing,omitempty"` // the student submitted nothing, so the new grade is 0
+	Nothing bool `json:"nothing,omitempty"` // the student submitted nothing, so the new grade is 0 or EX
 	// Doubted marks a row that is in the file despite an open question, because an earlier upload already had it.
 	Doubted bool `json:"doubted,omitempty"`
 }

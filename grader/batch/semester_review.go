@@ -4,6 +4,7 @@ package batch
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -20,7 +21,7 @@ func (l *labRun) review(r *review) {
 	l.checkLaterTimes(r)
 	l.checkGitFiles(r)
 	l.checkNewTeams(r)
-	l.semester.roster.checkUnspentDays(r)
+	l.semester.roster.checkUnspentDays(r, l.semester.request.Now)
 	l.semester.roster.dropConfirmed(r)
 }
 
@@ -110,7 +111,7 @@ func (l *labRun) checkNewTeams(r *review) {
 
 // checkUnspentDays lists the students whose grades depend on free late days that an earlier lab may still take or return,
 // because an open question affects them there.
-func (c *courseRoster) checkUnspentDays(r *review) {
+func (c *courseRoster) checkUnspentDays(r *review, now time.Time) {
 	earlier := make(map[string]string) // by student ID
 	for row, lab := range c.inDoubtIn {
 		earlier[r.folder.StudentOf(&row.Person).ID] = lab
@@ -121,7 +122,10 @@ func (c *courseRoster) checkUnspentDays(r *review) {
 		i18n.New("Resolve that lab's question first", "请先解决那个实验的问题"),
 		func(g *Grade) string {
 			total := r.folder.course.startingBalance(g.student).Total
-			if g.freeDaysUsed == 0 && !(g.penalized && isPositive(total)) {
+			// Without a submission, the free days decide when the student gets a 0.
+			mayGetZero := !g.hasWork() && !g.Excused && isPositive(total) &&
+				!now.Before(r.folder.lastFreeMoment(g.student, 0)) && now.Before(r.folder.lastFreeMoment(g.student, *total))
+			if g.freeDaysUsed == 0 && !(g.penalized && isPositive(total)) && !mayGetZero {
 				return ""
 			}
 			return earlier[g.ID]

@@ -410,8 +410,8 @@ func (u *uploader) buildFile(d *draft) *Upload {
 	file := &Upload{System: b.System, Upload: *out}
 	for i, change := range out.Changes {
 		if s := b.students[i]; change.Outcome != "" {
-			isZero := !u.grades[s].hasWork() && !u.grades[s].Excused
-			file.Students = append(file.Students, StudentChange{ID: s.ID, Change: change, Nothing: isZero, Doubted: u.released[s]})
+			file.Students = append(file.Students,
+				StudentChange{ID: s.ID, Change: change, Nothing: !u.grades[s].hasWork(), Doubted: u.released[s]})
 		}
 	}
 	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })

@@ -42,7 +42,7 @@ func (u *uploader) checkOldGrades() {
 		func(g *Grade) string { return u.earlyZeros[g.student] })
 	u.noteAssumption("graded-excused",
 		i18n.New("These students are excused, but may have a grade in the grade book", "这些学生已免修，但成绩册里可能有他们的成绩"),
-		i18n.New("Delete or exclude their grades there, and export it again", "请在成绩册里删除或排除他们的成绩，再重新导出"),
+		i18n.New("Delete or exclude their grades there, and then confirm", "请在成绩册里删除或排除他们的成绩，然后确认"),
 		func(g *Grade) string { return u.gradedExcused[g.student] })
 	u.noteAssumption("reopened",
 		i18n.New("Moodle has reopened the attempt, so the upload leaves out the grade", "Moodle 重新开放了提交，所以上传文件不含该成绩"),

@@ -196,6 +196,9 @@ func (p *labPlay) change() {
 
 // extend grants an extension that ends soon, or one that outlasts all rounds. The instructor may enter it wrongly.
 func (p *labPlay) extend(u *lmsUser) {
+	if c, ok := p.lms.(*canvasModel); ok && c.individually && p.lacksTeam {
+		return // no file shows that the extension has to apply to a teammate
+	}
 	p.extensions[u] = max(p.extensions[u], []int{3, 30}[p.random.IntN(2)])
 	p.Logf("%s gets %d more days", u.name(), p.extensions[u])
 	if u.work == nil && p.round > p.number {

@@ -63,6 +63,7 @@ type uploadPlay struct {
 	dir       string
 	isCourse  bool
 	hasGroups bool
+	lacksTeam bool // the roster omits the team of a group's member
 	ordinary  bool
 	place     exportPlace
 	exports   []string // the contents of the exports from Canvas so far
@@ -171,7 +172,7 @@ func (p *uploadPlay) writeRoster() {
 		for i, u := range users {
 			rows[i+1] = []string{u.name(), strconv.Itoa(u.id), u.group}
 			if lacks == i || lacks == len(users) {
-				rows[i+1][2] = ""
+				rows[i+1][2], p.lacksTeam = "", p.hasGroups
 			}
 		}
 	}

@@ -26,7 +26,7 @@ func (u *uploader) decideRow(b lmsBook, s *roster.Student, grade *lms.Grade, old
 	switch {
 	case grade.Excused:
 		return u.decideExcused(b, s, grade, old)
-	case !hasWork && u.now.Before(u.folder.lastFreeMoment(s)) && !u.selected[s]:
+	case !hasWork && u.now.Before(u.folder.lastFreeMoment(s, u.folder.course.freeDays(s))) && !u.selected[s]:
 		return u.postponeZero(b, s, grade, old)
 	case old.status.IsReopened() && !u.selected[s]:
 		// The row would grade the new, empty attempt, after which Moodle may open the next one.
@@ -48,7 +48,8 @@ func (u *uploader) decideRow(b lmsBook, s *roster.Student, grade *lms.Grade, old
 // delete a grade in Moodle.
 func (u *uploader) decideExcused(b lmsBook, s *roster.Student, grade *lms.Grade, old oldGrade) *lms.Grade {
 	if b.System != lms.Canvas {
-		if old.Outcome == lms.Kept || u.histories[s.ID].mayBeInLMS(b, old.Old) != nil {
+		// An empty cell proves nothing, because the worksheet shows only the grade of the newest attempt.
+		if old.Outcome == lms.Kept || len(u.histories[s.ID][b.System]) > 0 {
 			u.gradedExcused[s] = string(b.System)
 		}
 		return nil
@@ -59,9 +60,19 @@ func (u *uploader) decideExcused(b lmsBook, s *roster.Student, grade *lms.Grade,
 	return grade
 }
 
+// earlierPoints returns the points from our uploads that the LMS may have for a student. Once Moodle has reopened an
+// attempt, the worksheet no longer shows the grade of the earlier one, which still counts.
+func (u *uploader) earlierPoints(b lmsBook, s *roster.Student, old oldGrade) []float64 {
+	h := u.histories[s.ID]
+	if all := h[b.System]; old.status.IsReopened() && len(all) > 0 {
+		return []float64{all[len(all)-1].Points}
+	}
+	return h.mayBeInLMS(b, old.Old)
+}
+
 // lastFreeMoment returns the time until which a student can submit a part of the lab without a penalty. It includes the
-// team's extensions, the student's free days and the grace period. It is zero if the lab has no deadline.
-func (f *folder) lastFreeMoment(s *roster.Student) time.Time {
+// team's extensions, the given free days and the grace period. It is zero if the lab has no deadline.
+func (f *folder) lastFreeMoment(s *roster.Student, freeDays int) time.Time {
 	var due time.Time
 	for _, p := range f.assignment.lab.Parts {
 		if f.assignment.gradesPart(p) {
@@ -72,13 +83,13 @@ func (f *folder) lastFreeMoment(s *roster.Student) time.Time {
 		return due
 	}
 	late := f.course.latePolicy()
-	return late.End(due, f.course.freeDays(s)).Add(late.Grace)
+	return late.End(due, freeDays).Add(late.Grace)
 }
 
 // postponeZero handles a student who has no submission, but can still submit without a penalty. The result changes no
 // grade. An upload can't empty a cell in Moodle, so a grade that we uploaded earlier becomes a question.
 func (u *uploader) postponeZero(b lmsBook, s *roster.Student, zero *lms.Grade, old oldGrade) *lms.Grade {
-	ours := u.histories[s.ID].mayBeInLMS(b, old.Old)
+	ours := u.earlierPoints(b, s, old)
 	u.keptPoints[bookRow{s, b.System}] = highest(ours)
 	if slices.Contains(ours, 0) {
 		u.earlyZeros[s] = string(b.System)

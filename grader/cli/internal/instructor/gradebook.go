@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -211,7 +212,7 @@ func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 			id := displayName(book, s.ID)
 			old := session.Printable(s.Old)
 			switch {
-			case s.IsNew() && s.Nothing:
+			case s.IsNew() && s.Nothing && s.New != lms.ExcusedCell:
 				zeros = append(zeros, id)
 			case s.IsChanged():
 				changed++

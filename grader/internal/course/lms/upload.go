@@ -58,7 +58,7 @@ type Change struct {
 	Outcome Outcome `json:"outcome"` // "" if the student has no new grade
 	Old     string  `json:"old,omitempty"`
 	New     string  `json:"new"`
-	// Final means that the old grade can't be replaced. That is the case if it is no number, if the student was
+	// Final means that the old grade can't be replaced. That is the case if it is no number, such as EX, if the student was
 	// graded by hand without a submission, or if Moodle locked the grade.
 	Final bool `json:"final,omitempty"`
 }
@@ -173,7 +173,7 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 	case same && grade.Replace && !locked:
 		c.Outcome = Changed // the LMS may have another grade by now
 	case same:
-		c.Outcome = Unchanged
+		c.Outcome, c.Final = Unchanged, grade.Excused
 	case locked:
 		c.Outcome, c.Final = Kept, true
 	case slices.Contains([]string{"", "-", "nan", "#n/a"}, strings.ToLower(c.Old)):
