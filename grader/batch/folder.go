@@ -96,6 +96,8 @@ type folder struct {
 
 	// excusedInLMS has the students whose grade in Canvas is EX. It is set by gradeBook.
 	excusedInLMS map[*roster.Student]bool
+	// excusedLeavers were excused when they left the course. The newest export has no row that could show their EX.
+	excusedLeavers []*roster.Student
 
 	confirmedVanished []string // the IDs after --confirm that only the history of uploads still has
 	neededElsewhere   secrets  // withheld even if the lab is closed, because an open lab of the course shares them

@@ -87,6 +87,9 @@ func (f *folder) assignmentIn(export *roster.Book) string {
 // findExcused sets f.excusedInLMS. For each student, the newest export with that student counts.
 func (f *folder) findExcused() {
 	f.excusedInLMS = make(map[*roster.Student]bool)
+	for _, s := range f.excusedLeavers {
+		f.excusedInLMS[s] = true
+	}
 	for _, b := range booksOf(f.Roster, lms.Canvas) {
 		for i, isExcused := range b.Excused(f.assignmentIn(b.export)) {
 			if isExcused {

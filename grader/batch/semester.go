@@ -256,7 +256,9 @@ func (s *semesterRun) readCourse() (err error) {
 		return err
 	}
 	// If an export still has the student, readRoster adds them again, and checkErasure stops the run.
-	s.forgotStudent = s.request.Erase != "" && s.history.forget(s.request.Erase)
+	for _, name := range s.erasedNames() {
+		s.forgotStudent = s.history.forget(name) || s.forgotStudent
+	}
 	s.roster, err = s.readRoster()
 	return err
 }

@@ -56,7 +56,7 @@ func (h *courseHistory) remember(f *canvasFile, isNewest bool, taken map[string]
 func (h *courseHistory) forget(name string) bool {
 	before := len(h.Students)
 	maps.DeleteFunc(h.Students, func(_ string, s canvasStudent) bool {
-		names := append([]string{s.RosterID, s.ID, s.ID + " " + s.Number}, s.Names...)
+		names := []string{s.RosterID, s.ID, s.ID + " " + s.Number} // the IDs that a lab's history may have
 		return slices.ContainsFunc(names, func(own string) bool { return strings.EqualFold(own, name) })
 	})
 	return len(h.Students) < before

@@ -24,7 +24,7 @@ func (s *semesterRun) checkErasure() error {
 		return asInputError(err)
 	}
 	if student != nil {
-		// Print the ID for the second command. By then the name is gone from the files, and history.json stores no names.
+		// Print the ID for the second command. By then the name is gone from the files, and a lab's history has no names.
 		return &InputError{semester.ErasingSteps(student.ID, s.request.Dir, s.request.EraseElsewhere != nil)}
 	}
 
@@ -37,6 +37,24 @@ func (s *semesterRun) checkErasure() error {
 		}
 	}
 	return nil
+}
+
+// erasedNames returns the name after --erase, if there is one. If it is an email address, the IDs with that address
+// follow, because only the labs' histories store it.
+func (s *semesterRun) erasedNames() []string {
+	name := s.request.Erase
+	if name == "" {
+		return nil
+	}
+	names := []string{name}
+	for _, l := range s.labs {
+		for id, entry := range l.history.Students {
+			if strings.EqualFold(entry.Email, name) {
+				names = append(names, id)
+			}
+		}
+	}
+	return names
 }
 
 // findInFiles looks up a name in the roster and the labs' files. It returns nil if no student has that name, and an

@@ -118,12 +118,14 @@ var timeInName = regexp.MustCompile(`^\d{4}-\d\d-\d\dT\d{4}`)
 
 // replaces reports whether f is known to be newer than another export of the same students.
 func (f *canvasFile) replaces(other *canvasFile) bool {
-	if f == other || !f.SharesStudent(other.Snapshot) {
+	if f == other || !f.HasSameClass(other.Snapshot) {
 		return false
 	}
 	ours, theirs := timeInName.FindString(filepath.Base(f.File)), timeInName.FindString(filepath.Base(other.File))
 	if ours != "" && theirs != "" && ours != theirs {
-		return ours > theirs
+		// An export that was saved over an old one has the old time in its name. So a file that a later run saw first
+		// loses by its name only if its grades look older too.
+		return ours > theirs && (f.Round >= other.Round || f.CompareProgress(other.Snapshot) > 0)
 	}
 	// If the two signs disagree, the instructor has added an old export, or has deleted a grade in Canvas.
 	byRound := cmp.Compare(f.Round, other.Round)
@@ -208,14 +210,18 @@ func (l *labRun) findColumn(usesCanvas bool) string {
 	if header := search(all, func(f *canvasFile) string { return f.Assignments.Same(uploaded) }); header != "" {
 		return header
 	}
-	if !usesCanvas {
-		// The name of the tests proves nothing here, because another lab may have the same tests.
-		return search(all, func(f *canvasFile) string {
-			if header := f.Assignments.Mentioning(c.Title, c.labFolder); c.namesColumn(header, "") {
-				return header
-			}
-			return ""
-		})
+
+	// "Lab 1" is the lab's assignment even if "Lab 1 writeup" mentions its name too. The name of the tests doesn't count
+	// here, because another lab may have the same tests.
+	named := search(all, func(f *canvasFile) string {
+		isOther := func(header string) bool { return !c.namesColumn(header, "") }
+		if found := slices.DeleteFunc(slices.Clone(f.Assignments), isOther); len(found) == 1 {
+			return found[0]
+		}
+		return ""
+	})
+	if named != "" || !usesCanvas {
+		return named
 	}
 
 	tests := l.batch.lab.Name

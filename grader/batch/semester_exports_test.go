@@ -64,7 +64,10 @@ func TestCourseFindsTheNewestExport(t *testing.T) {
 		"after Excel":        {runs: []files{{"a.csv": uploaded}, {"b.csv": edited}, {"a.csv": strings.ReplaceAll(uploaded, "50", "50.00")}}},
 		"saved over another": {runs: []files{{"a.csv": edited}, {"b.csv": uploaded}, {"c.csv": uploaded}, {"b.csv": edited}}},
 
-		"nothing tells":   {[]files{{"a.csv": uploaded, "b.csv": edited}, nil}, undated},
+		"nothing tells": {[]files{{"a.csv": uploaded, "b.csv": edited}, nil}, undated},
+		"over a dated file": {[]files{
+			{"2026-10-02T0900_Grades.csv": empty, "2026-10-09T0900_Grades.csv": uploaded}, {"2026-10-02T0900_Grades.csv": edited},
+		}, undated},
 		"an old copy":     {[]files{{"a.csv": uploaded}, {"b.csv": edited}, {"lab2/a.csv": uploaded}}, undated},
 		"an old new file": {[]files{{"a.csv": edited}, {"b.csv": twoLabs("Ada,,", "Bob,50,")}, nil}, undated},
 	} {
@@ -136,6 +139,80 @@ func TestExportSaysWhoIsEnrolled(t *testing.T) {
 	o = c.grade(gradeNothing)
 	c.expectQuestion(o, "")
 	c.expectUpload("lab2", "Ada=37.5")
+}
+
+// Ada is in both sections.
+func TestExportsOfTwoSectionsBothCount(t *testing.T) {
+	t.Parallel()
+	ada := "\"Lind, Ada\",812,ada,A,\n"
+	c := newCanvasCourse(t, map[string]string{"a.csv": exportHead + ada + "Bob,813,bob,A,\nCyd,814,cyd,A,\n"})
+	c.grade()
+	c.edit(map[string]string{
+		"b.csv":                        exportHead + ada + "Dan,815,dan,B,\nEve,816,eve,B,\n",
+		"lab1/week1/bob_813_1_lab.zip": correctZip(t, 813),
+	})
+	c.expectTable(c.grade(), "bob,100,100", "cyd,0,0", "dan,0,0", "eve,0,0", "lindada,0,0")
+}
+
+func TestExactNameOfAnAssignmentWins(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"book.csv": strings.Replace(twoLabs("Ada,,", "Bob,,"), "Quiz", "Lab 1 writeup", 1)})
+	c.expectQuestion(c.grade(), "")
+	c.expectUpload("lab1", "Ada=50", "Bob=50")
+}
+
+func TestReplacingATeamsGradesKeepsOtherEdits(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"book.csv": twoLabs("Ada,,", "Bob,,"), "lab1/teams.csv": "student,team\nada,red\nbob,blue\n"})
+	c.grade()
+	c.edit(map[string]string{"book.csv": twoLabs("Ada,0,50", "Bob,0,45")})
+	c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1/red"} })
+	c.expectUpload("lab1", "Ada=50")
+}
+
+func TestStudentWhoHasLeftKeepsGradesAndExcuses(t *testing.T) {
+	t.Parallel()
+	ada := "Ada,812,ada,A,\n"
+	for name, x := range map[string]struct {
+		bob   string // his grade in the first export
+		edits []map[string]string
+		want  string
+	}{
+		"excused": {bob: "EX", want: "bob,excused,0"},
+		"with a new ID": {
+			edits: []map[string]string{{"roster.csv": "student,login\nb42,bobby\n"}}, want: "b42,100,100",
+		},
+		"after a download was set aside": {
+			edits: []map[string]string{
+				{"lab1/week1": "DELETE"}, {"lab1/week1/bob_813_1_lab.zip": correctZip(t, 813)},
+			},
+			want: "bob,100,100",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCanvasCourse(t, map[string]string{
+				"book.csv":                     exportHead + ada + "Bob,813,bobby,A," + x.bob + "\n",
+				"lab1/week1/bob_813_1_lab.zip": correctZip(t, 813),
+			})
+			c.grade()
+			for _, edit := range append([]map[string]string{{"book.csv": exportHead + ada}}, x.edits...) {
+				c.edit(edit)
+				c.grade()
+			}
+			c.expectTable(c.grade(), "ada,0,0", x.want)
+		})
+	}
+}
+
+func TestErasureByEmailReachesTheHistoryOfExports(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"roster.csv": ">>c42,Cyd,c@example.org\n", "book.csv": twoLabs("Ada,,", "Bob,,", "Cyd,,")})
+	c.grade()
+	c.edit(map[string]string{"roster.csv": "student\nada\nbob\n", "book.csv": twoLabs("Ada,,", "Bob,,")})
+	c.grade(func(_ *Options, r *semester.Request) { r.Erase = "c@example.org" })
+	if history := c.read(c.dir, semester.HistoryFile); strings.Contains(history, "Cyd") {
+		t.Errorf("the course's history still names the student:\n%s", history)
+	}
 }
 
 func TestErasureReachesTheHistoryOfExports(t *testing.T) {

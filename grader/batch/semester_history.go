@@ -56,13 +56,7 @@ func (h *history) followRenames(class *roster.Roster) {
 	moved := make(map[string]studentHistory)
 	for _, id := range slices.Sorted(maps.Keys(h.Students)) {
 		entry := h.Students[id]
-		s, _ := class.Find(cmp.Or(entry.Email, id)) // an ambiguous name finds nobody
-		if s == nil && entry.Email != "" {
-			s, _ = class.FindRemoved(entry.Email)
-		}
-		if s == nil {
-			s, _ = class.Find(id)
-		}
+		s := entry.findStudent(class, id)
 
 		// Two entries can lead to one student, for example after same_as. The entry under the current ID then counts.
 		if s != nil && !hasKey(h.Students, s.ID) && !hasKey(moved, s.ID) {
@@ -71,6 +65,18 @@ func (h *history) followRenames(class *roster.Roster) {
 		moved[id] = entry
 	}
 	h.Students = moved
+}
+
+// findStudent returns the student whose history is stored under an ID that may have changed since, or nil.
+func (entry studentHistory) findStudent(class *roster.Roster, id string) *roster.Student {
+	s, _ := class.Find(cmp.Or(entry.Email, id)) // an ambiguous name finds nobody
+	if s == nil && entry.Email != "" {
+		s, _ = class.FindRemoved(entry.Email)
+	}
+	if s == nil {
+		s, _ = class.Find(id)
+	}
+	return s
 }
 
 // pastBook returns the recorded grades, or nil if the lab has no history.

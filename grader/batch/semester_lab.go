@@ -186,6 +186,9 @@ func (l *labRun) derive() (*folder, error) {
 	f, err := l.store.derive(l.ledger(), l.course)
 	for s := range l.semester.roster.leavers(f.Roster) {
 		s.Left = true
+		if was := l.history.Students[s.ID].Grade; was != nil && was.Excused {
+			f.excusedLeavers = append(f.excusedLeavers, s)
+		}
 	}
 	return f, err
 }
@@ -276,7 +279,7 @@ func (l *labRun) applyRequest() error {
 			l.vanished = append(l.vanished, name)
 		case !isConfirmation && name == "":
 			c.ReplaceGrades = true
-		case !isConfirmation && known:
+		case !isConfirmation && known && !isQuestionID(name):
 			c.ReplaceOnly = append(c.ReplaceOnly, name)
 		}
 	}

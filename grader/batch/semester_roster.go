@@ -194,9 +194,17 @@ func (r *courseRoster) input() *ledger.Input {
 // Someone who is only missing from the newest export stays if the lab's history has a grade for them.
 func (r *courseRoster) removal(class *roster.Roster, h *history) ledger.Entry {
 	isEnrolled, hasLeft := r.members(class), r.leavers(class)
+	wasGraded := make(map[*roster.Student]bool)
+	for id, entry := range h.Students {
+		// While a download is withdrawn, the history has only the best grade.
+		if entry.Grade != nil || entry.Review.Final > 0 {
+			wasGraded[entry.findStudent(class, id)] = true
+		}
+	}
+
 	var e ledger.Entry
 	for _, s := range class.Students {
-		if !isEnrolled[s] || (hasLeft[s] && h.Students[s.ID].Grade == nil) {
+		if !isEnrolled[s] || (hasLeft[s] && !wasGraded[s]) {
 			e.Removed = append(e.Removed, s.Refs()...)
 		}
 	}
@@ -274,7 +282,7 @@ func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
 				row.Grades[lab.files.Name] = g.Final
 			}
 		}
-		if hasLeft[s] && len(row.Grades) == 0 {
+		if hasLeft[s] && len(row.Grades) == 0 && row.Excused == nil {
 			continue
 		}
 		if hasFreeDays {

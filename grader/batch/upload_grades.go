@@ -113,11 +113,12 @@ func (r *review) draftUploads(past *pastBook, now time.Time) *uploader {
 		u.grades[g.student] = g
 	}
 	for _, name := range f.course.ReplaceOnly {
-		student, _ := f.Find(name) // unknown names were already rejected, so nil means "all"
-		if student == nil {
+		students, _ := f.FindAll(name) // ambiguous names were already rejected
+		for _, s := range students {
+			u.selected[s] = true
+		}
+		if name == everyone && students == nil {
 			u.replaceAll = true
-		} else {
-			u.selected[student] = true
 		}
 	}
 
@@ -282,7 +283,7 @@ var oldExportNotes = map[lms.System]i18n.Text{
 	lms.Canvas: i18n.New(
 		"There is no new export of the grade book of Canvas, so the upload can overwrite grades that were entered there "+
 			"since an earlier batch. If there are any, export the grade book again",
-		"没有新导出的 Canvas 成绩册，所以上传可能覆盖之前的批次以后在那里录入的成绩。如果有这样的成绩，请重新导出成绩册"),
+		"没有新导出的 Canvas 成绩册，所以上传可能覆盖上次上传之后在 Canvas 里录入的成绩。如果有这样的成绩，请重新导出成绩册"),
 	lms.Moodle: i18n.New(
 		"There is no new worksheet, and Moodle skips the students who got a grade or feedback since its download. "+
 			"If you have uploaded an earlier file, download the submissions and the worksheet again",

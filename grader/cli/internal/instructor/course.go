@@ -218,7 +218,12 @@ func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, grade
 		if n := len(graded.book.Class.Unused); n > 0 { // they may be new, although they change no grade
 			unused = c.Tr(" (files not used: %d, see batch.json)", "（没有使用的文件：%d 个，见 batch.json）", n)
 		}
-		c.Print("== %s: nothing has changed%s\n", "== %s：没有变化%s\n", session.Printable(lab.Name), unused)
+		pending := ""
+		if graded.book.Uploads != nil && !lab.SameUploads {
+			pending = c.Tr(". Its files for upload are those of the last run: upload them only once",
+				"。它的上传文件与上一次运行时相同，请只上传一次")
+		}
+		c.Print("== %s: nothing has changed%s%s\n", "== %s：没有变化%s%s\n", session.Printable(lab.Name), unused, pending)
 		return
 	}
 	if !lab.Started && lab.Changes == nil {
@@ -253,7 +258,11 @@ func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, grade
 func (c *Commands) printCourseSteps(t *courseTarget, r *semester.Request, o *semester.Outcome, labs map[string]gradedLab) {
 	for _, lab := range o.Labs {
 		dir, graded := filepath.Join(t.out, lab.Name), labs[lab.Name]
-		if lab.SameUploads && !lab.NoNews {
+		// The last run has asked for this lab's upload. A second one would undo the grades that were entered since.
+		if lab.NoNews {
+			continue
+		}
+		if lab.SameUploads {
 			c.printNoUpload(dir, lab.Name, graded.book, replacesGrades(r, lab.Name))
 		}
 		if lab.Started {

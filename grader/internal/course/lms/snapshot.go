@@ -73,9 +73,16 @@ func (s *Snapshot) Hash() string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:6])
 }
 
-// SharesStudent reports whether two exports overlap. Those of two sections don't.
-func (s *Snapshot) SharesStudent(other *Snapshot) bool {
-	return slices.ContainsFunc(s.People, func(p Person) bool { return other.people[p.Key()] != nil })
+// HasSameClass reports whether two exports share at least half of the smaller one's students. Those of two sections
+// don't, even if a student is in both.
+func (s *Snapshot) HasSameClass(other *Snapshot) bool {
+	shared := 0
+	for _, p := range s.People {
+		if other.people[p.Key()] != nil {
+			shared++
+		}
+	}
+	return shared > 0 && 2*shared >= min(len(s.People), len(other.People))
 }
 
 // CompareProgress returns +1 if s looks newer than `other`, -1 if it looks older, and 0 if there are no signs, or signs
