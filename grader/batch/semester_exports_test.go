@@ -178,7 +178,7 @@ func TestStudentWhoHasLeftKeepsGradesAndExcuses(t *testing.T) {
 		edits []map[string]string
 		want  string
 	}{
-		"excused": {bob: "EX", want: "bob,excused,0"},
+		"excused": {bob: "EX", want: "bob,excused,"},
 		"with a new ID": {
 			edits: []map[string]string{{"roster.csv": "student,login\nb42,bobby\n"}}, want: "b42,100,100",
 		},
