@@ -323,6 +323,7 @@ func (c *Class) addTable(name string, course *Course) error {
 // addRoster adds the students who were parsed from the roster t. source is the roster's absolute path.
 func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 	list := ledger.Table{Source: source, List: true, HasFreeDays: t.Column("free days") >= 0}
+	list.ExportedGroups = hasExportedGroups(t)
 	list.CarriedOver = t.Column("total free days") >= 0
 	list.UnusedColumns, list.Doubts = lms.UnusedColumns(t), t.Doubts
 	// Choose the column that identifies a student. If the roster has several of these columns, the last in this list

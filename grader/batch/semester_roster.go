@@ -114,7 +114,7 @@ func (s *semesterRun) setList(r *courseRoster, class *Class) error {
 	r.notes = class.Notes
 	r.list = ledger.Table{
 		Source: s.relative(name), List: true, Rows: slices.Clone(t.Rows), Grouping: t.Grouping, KeyColumn: t.KeyColumn,
-		UnusedColumns: t.UnusedColumns, Doubts: t.Doubts,
+		ExportedGroups: t.ExportedGroups, UnusedColumns: t.UnusedColumns, Doubts: t.Doubts,
 	}
 
 	enrolled, err := enrolledIn(class.lastTable, t.Book)

@@ -25,7 +25,8 @@ func (u *uploader) checkUnknownGroups() {
 	if !u.canvasGradesGroups() {
 		return
 	}
-	// If the tables explain every group's file, they are those of this assignment, and an empty cell means no group.
+	// If the tables explain every group's file, they are those of this assignment. An empty cell in Canvas's own table then
+	// means no group, whereas one in a typed table may be an oversight.
 	knowsGroups := !slices.ContainsFunc(u.Students, func(g *Grade) bool {
 		return g.student.CanvasGroup() != "" && g.student.Team == ""
 	})
@@ -37,7 +38,7 @@ func (u *uploader) checkUnknownGroups() {
 			if s := g.student; g.Path != "" || u.folder.excusedInLMS[s] || s.Left || s.Team != "" || s.Numbers[lms.Canvas] == "" {
 				return ""
 			}
-			if knowsGroups && g.student.InTableOfGroups {
+			if knowsGroups && g.student.InExportedGroups {
 				return ""
 			}
 			return string(lms.Canvas)

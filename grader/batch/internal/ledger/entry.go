@@ -188,6 +188,8 @@ type Table struct {
 	Rows     []Row          `json:"rows"`
 	Book     *lms.GradeBook `json:"book,omitempty"`     // nil unless the table is a grade book
 	Grouping Grouping       `json:"grouping,omitempty"` // "" without a column of groups
+	// ExportedGroups means that the column of groups comes from the LMS, so an empty cell is no oversight.
+	ExportedGroups bool `json:"exportedGroups,omitempty"`
 	// KeyColumn names the column that identifies the students in a roster file: "student", "login", "number" or
 	// "email". It is "" if there is no such column.
 	KeyColumn string `json:"keyColumn,omitempty"`
@@ -210,14 +212,15 @@ type Table struct {
 	hash string // caches Hash; "" before the first call
 }
 
-// Hash returns a hash of the table's contents, ignoring Source, List, Assignment, UnusedColumns and Doubts. The result
-// is cached, so the table must not change afterwards.
+// Hash returns a hash of the table's contents, ignoring Source, List, Assignment, ExportedGroups, UnusedColumns and
+// Doubts. The result is cached, so the table must not change afterwards.
 func (t *Table) Hash() string {
 	if t.hash == "" {
 		contents := *t
 		contents.Source = ""
 		contents.List = false
 		contents.Assignment = ""
+		contents.ExportedGroups = false
 		contents.UnusedColumns = nil
 		contents.Doubts = nil
 		t.hash = Hash(encode(contents))

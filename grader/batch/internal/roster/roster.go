@@ -80,8 +80,8 @@ type Student struct {
 	Mates      []*Student  // the members of the current team, always including the student
 	Attempts   []*Attempt  // the oldest first
 	Extensions []Extension // deadline extensions, in the order of the spreadsheets that grant them
-	// InTableOfGroups means that a table with a column of groups has a row for the student, even if its cell is empty.
-	InTableOfGroups bool
+	// InExportedGroups means that the LMS's own table of groups has a row for the student, even one without a group.
+	InExportedGroups bool
 	// CanvasMates lists the students whose newest upload to Canvas is the same as this student's, who is among them.
 	// They are a group in Canvas, even if no table says so. Removed students come last.
 	CanvasMates []*Student

@@ -134,7 +134,7 @@ func (b *builder) readGroups() map[string][]*group {
 			}
 			if t.fresh {
 				s := t.rows[i].root().student
-				s.InTableOfGroups = true
+				s.InExportedGroups = s.InExportedGroups || t.ExportedGroups
 				b.addMembership(s, here[key], t)
 			}
 		}
