@@ -68,7 +68,7 @@ func TestStoredCourseWithOldNames(t *testing.T) {
 		raft       grader.Raft
 	}{
 		{"profile = '6.5840-2024'\nraft = 'core'", "6.5840-2024", grader.ReferenceRaft},
-		{"Edition = '6.5840-2024'\nEdition = 'raftlab'", "raftlab", ""},
+		{"Profile = '6.5840-2024'\nEdition = 'raftlab'", "raftlab", ""},
 		{"Raft = 'own'", "", grader.SubmittedRaft},
 	} {
 		if _, err := ParseCourse("x.toml", []byte(x.text+rest)); err == nil {

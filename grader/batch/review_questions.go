@@ -4,7 +4,6 @@ package batch
 // question, whereas a student's name or "all" closes every question about those students.
 
 import (
-	"regexp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
@@ -71,8 +70,6 @@ func questionID(parts []string) string {
 	}
 	return "q-" + ledger.Hash(data)[:6]
 }
-
-var isQuestionID = regexp.MustCompile(`^q-[0-9a-f]{6}$`).MatchString
 
 // confirmFlag returns the flag that closes a question. lab is "" outside a course.
 func confirmFlag(lab, id string) string {

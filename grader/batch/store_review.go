@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -22,6 +23,9 @@ type partPoints struct {
 
 // The constant `everyone` can be given instead of student names, as in --confirm all.
 const everyone = "all"
+
+// isQuestionID reports whether a value of --confirm names a question, and no student. See questionID.
+var isQuestionID = regexp.MustCompile(`^q-[0-9a-f]{6}$`).MatchString
 
 // A reviewState is what "grade batch" remembers about a student between commands, for example to notice a lowered
 // grade. It is stored in the file highest.json.
