@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 var (
@@ -87,15 +88,21 @@ func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 		e = buildFailure(goVersion, otherLines, cause)
 	}
 	e.Edition = &t.Edition
-	return t.excuseLoweredGo(e)
+	return t.excuseOlderGo(e)
 }
 
-// excuseLoweredGo turns compile errors into an error of the kind Unsupported, if the compiler is older than go.mod
-// demands. The code may well be right.
-func (t *Tree) excuseLoweredGo(e *Error) *Error {
-	if lowered := t.code.layout.loweredGo; lowered != nil && e.Kind == Compile {
+// excuseOlderGo turns compile errors into an error of the kind Unsupported, if the compiler is older than go.mod or a
+// file's //go:build line demands. The code may well be right.
+func (t *Tree) excuseOlderGo(e *Error) *Error {
+	why := cmp.Or(t.code.layout.loweredGo, t.missingStandardName(e.Problems))
+	for _, p := range t.code.layout.packages {
+		if d := t.code.folder.dirs[p.dir]; d != nil {
+			why = cmp.Or(why, d.laterGo)
+		}
+	}
+	if why != nil && e.Kind == Compile {
 		e.Kind, e.Unrecognized = Unsupported, true
-		e.Problems = slices.Insert(e.Problems, 0, *lowered)
+		e.Problems = slices.Insert(e.Problems, 0, *why)
 	}
 	return e
 }
@@ -201,4 +208,26 @@ func (t *Tree) addAdvice(p Problem) Problem {
 			"go.mod 里写的是 go %s。要使用这个特性，请改成：go 1.%s", t.GoLine, m[1])
 	}
 	return p
+}
+
+var undefinedMember = regexp.MustCompile(`^undefined: (\w+)\.[A-Z]\w*$`)
+
+// missingStandardName returns a problem if a standard package lacks a name, and the compiler is older than the tested
+// Go. Students' own grade uses the tested Go, which may have that name whatever go.mod says. Otherwise it returns nil.
+func (t *Tree) missingStandardName(problems []Problem) *Problem {
+	release := t.code.folder.goVersion
+	if gorelease.CompareToTested(release) >= 0 {
+		return nil
+	}
+	for _, p := range problems {
+		m := undefinedMember.FindStringSubmatch(p.Reason.En)
+		for imp := range allowedPackages {
+			if m != nil && path.Base(strings.TrimSuffix(imp, "/v2")) == m[1] {
+				p.Reason = i18n.Sprintf("this may need a later Go than %s", "这里可能需要比 %s 更新的 Go", release)
+				p.Advice = i18n.New("Check the name, or grade with a newer Go.", "请检查名称，或用更新的 Go 评分。")
+				return &p
+			}
+		}
+	}
+	return nil
 }

@@ -47,6 +47,7 @@ type dir struct {
 	nonGoFiles []fs.DirEntry // source files in other languages, such as C or assembly
 	links      []string      // names of symbolic links, and of .go files that are not regular files
 	subdirs    []string      // names of folders to search
+	laterGo    *Problem      // names a skipped file that a later Go would compile, or is nil
 	hasGoMod   bool
 	entries    int  // number of entries of any kind, which counts toward the limit searchEntries
 	truncated  bool // the list of sources is incomplete, because the folder exceeds Limits.Files
@@ -289,6 +290,17 @@ func (f *folder) addSource(d *dir, name string) {
 		// MatchFile fails if the file has a syntax error. Keep the file then, so that the parser reports the error
 		// later.
 		if ok, err := ctx.MatchFile(d.path, name); err == nil && !ok {
+			later := ctx
+			later.ReleaseTags = releaseTags("go1.99")
+			if ok, _ := later.MatchFile(d.path, name); ok {
+				why := i18n.Sprintf("its //go:build line needs a later Go than %s",
+					"它的 //go:build 行需要比 %s 更新的 Go", f.goVersion)
+				d.laterGo = &Problem{File: f.displayPath(p), Reason: why, Advice: i18n.New(
+					"Remove that line, or grade with a newer Go.", "请删除这一行，或用更新的 Go 评分。")}
+				d.skipped = append(d.skipped, Skipped{f.displayPath(p), why})
+				return
+			}
+
 			ctx.GOOS = "linux"
 			ctx.GOARCH = "amd64"
 			if ok, _ := ctx.MatchFile(d.path, name); ok {

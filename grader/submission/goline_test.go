@@ -70,3 +70,28 @@ func TestAnOlderCompilerCannotBlameTheStudent(t *testing.T) {
 		}
 	}
 }
+
+// MIT's go.mod says "go 1.22", so it doesn't show that the code was written for a later Go than the compiler.
+func TestErrorsThatALaterGoMayNotHave(t *testing.T) {
+	for _, c := range []struct {
+		header, release, message string
+		want                     submission.Kind
+	}{
+		{"//go:build go1.28", "go1.27.5", "undefined: helper", submission.Unsupported},
+		{"//go:build windows", "go1.27.5", "undefined: helper", submission.Compile},
+		{"", "go1.26.3", "undefined: strings.CutLast", submission.Unsupported},
+		{"", "go1.26.3", "undefined: labrpc.Missing", submission.Compile},
+		{"", "go1.27.5", "undefined: strings.Missing", submission.Compile},
+	} {
+		files := labFiles(t, map[string]string{
+			"go.mod": "module example.com/lab\n\ngo 1.22\n", "raft/helper.go": c.header + "\n\npackage raft\n",
+		})
+		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Files: files, GoVersion: c.release})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if e := tree.Explain(c.release, "raft/raft.go:3:1: "+c.message+"\n", nil); e.Kind != c.want {
+			t.Errorf("%q with %q and %s: expected %s, found %s: %v", c.message, c.header, c.release, c.want, e.Kind, e)
+		}
+	}
+}
