@@ -126,7 +126,7 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 			"%s 里是课程 %s 的结果，但该课程已不在原处。请运行：grade batch COURSE --out %s", f.out, semester.Name(t.dir), shell.Quote(t.out))
 	}
 
-	if err := useLockedGo(ctx, t.dir, f.regrade != ""); err != nil {
+	if err := useLockedGo(ctx, t.dir, f.regrade != "" && t.regraded == nil); err != nil {
 		return err
 	}
 	formats, err := c.parseFormats(f.formats)
