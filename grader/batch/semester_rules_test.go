@@ -17,6 +17,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -107,7 +108,7 @@ func (c *testCourse) expectTable(o *semester.Outcome, want ...string) {
 	c.Helper()
 	var got []string
 	for _, row := range o.Table(formatNumber)[1:] {
-		got = append(got, strings.Join(slices.Delete(row, 1, 3), ","))
+		got = append(got, strings.Join(slices.Delete(row, 1, len(lms.IdentityColumns())), ","))
 	}
 	if diff := gocmp.Diff(want, got); diff != "" {
 		c.Errorf("wrong table (-want +got):\n%s", diff)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/wording"
 )
@@ -110,7 +111,8 @@ func (o *Outcome) writeTable(p *page) {
 	p.heading(i18n.New("All grades", "全部成绩"))
 	var lines []string
 	for i, row := range o.Table(func(points float64) string { return formatRounded(points, 100) }) {
-		row = slices.Delete(row, 2, 3) // everyone who can read the job sees the page, so omit the email addresses
+		// Everyone who can read the job sees the page, so a student's ID and name are the only personal fields.
+		row = slices.Delete(row, 2, len(lms.IdentityColumns()))
 		for k, cell := range row {
 			row[k] = wording.EscapeMarkdown(cell)
 		}
