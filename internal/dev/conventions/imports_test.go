@@ -103,7 +103,7 @@ func isInside(pkg, folders string) bool {
 }
 
 // Other modules can import every package outside an internal folder, so a new one needs a user outside this project or
-// in another of its folders. The kit is exempt, and so are the examples in docs, which are modules of their own.
+// in another of its folders. The kit is exempt, and so are the examples in docs, which are separate modules.
 func TestPublicPackages(t *testing.T) {
 	want := strings.Fields(`
 		grader grader/batch grader/batch/gradescope grader/batch/queue grader/build grader/cli grader/debug

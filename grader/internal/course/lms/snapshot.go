@@ -86,7 +86,7 @@ func (s *Snapshot) HasSameClass(other *Snapshot) bool {
 }
 
 // CompareProgress returns +1 if s looks newer than `other`, -1 if it looks older, and 0 if there are no signs, or signs
-// of both. A semester adds grades and assignments, and seldom deletes any.
+// of both. A semester adds grades and assignments, and rarely deletes any.
 func (s *Snapshot) CompareProgress(other *Snapshot) (order int) {
 	if s.addsTo(other) {
 		order++
