@@ -33,7 +33,7 @@ type canvasFile struct {
 type seenExport struct {
 	File string `json:"file"` // relative to the course
 	Hash string `json:"hash"` // see lms.Snapshot.Hash
-	// Round is higher for a file that a later run has seen first. The files that are new in one run share a number.
+	// Round orders the files by the run in which each first appeared. Files that are new in the same run share a number.
 	Round int `json:"round"`
 }
 

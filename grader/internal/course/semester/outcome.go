@@ -88,7 +88,7 @@ type Change struct {
 	Student string   `json:"student"`
 	Before  *float64 `json:"before"`
 	After   *float64 `json:"after"`
-	// WasExcused and Excused tell that Before or After is nil because the student is excused.
+	// WasExcused is set if Before is nil because the student was excused. Excused is the same for After.
 	WasExcused bool      `json:"wasExcused,omitempty"`
 	Excused    bool      `json:"excused,omitempty"`
 	Reason     i18n.Text `json:"reason"`
