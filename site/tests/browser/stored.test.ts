@@ -10,7 +10,7 @@ import type { Page } from 'playwright-core';
 import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import type { Files } from '../../src/grader/api.ts';
 import { STUBS_FILE } from '../../src/steps/folder.ts';
-import { withNewStubs } from '../downloads.ts';
+import { asDownloaded } from '../downloads.ts';
 import {
   draftsOf,
   learnersCode,
@@ -136,7 +136,7 @@ for (const [release, r] of RELEASED) {
     await waitForSave(page);
     assert.deepEqual(
       await downloadFiles(page),
-      withNewStubs(Object.assign({}, r.indexedDB.folders['raft']!.files, ...backups)),
+      asDownloaded(Object.assign({}, r.indexedDB.folders['raft']!.files, ...backups)),
     );
   });
 }
@@ -205,7 +205,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       await page.waitForURL(/#install$/);
       assert.deepEqual(
         await exercisePage(page).files(),
-        withNewStubs(readSavedZip(`${release}/step-26.zip`)),
+        asDownloaded(readSavedZip(`${release}/step-26.zip`)),
       );
     });
 
@@ -214,7 +214,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       await waitForSave(page);
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/lab.zip`));
       await page.locator('.told', { hasText: 'from the zip' }).waitFor();
-      assert.deepEqual(await downloadFiles(page), withNewStubs(readSavedZip(`${release}/lab.zip`)));
+      assert.deepEqual(await downloadFiles(page), asDownloaded(readSavedZip(`${release}/lab.zip`)));
     });
 
     test('the link to the playground replays its run', async () => {
@@ -272,7 +272,7 @@ describe('release 47a1d1d5', () => {
     const page = await openWithStorage(storageOf(r), 'steps/#install');
     await waitForLine(page, '// STEP 26');
     assert.deepEqual(await exercisePage(page).files(), {
-      ...withNewStubs(complete!),
+      ...asDownloaded(complete!),
       'raft-step.txt': '26\n',
     });
 
@@ -282,7 +282,7 @@ describe('release 47a1d1d5', () => {
     // STUBS_FILE contains generated declarations for the later exercises. It may differ between releases, so leave it
     // out of the comparison.
     const { [STUBS_FILE]: later, ...now } = await exercisePage(page).files();
-    assert.deepEqual(now, { ...withNewStubs(begun), 'raft-step.txt': '4\n' });
+    assert.deepEqual(now, { ...asDownloaded(begun), 'raft-step.txt': '4\n' });
     assert.match(later!, /steps after 4\b/);
   });
 });
@@ -295,7 +295,7 @@ describe('release 40a43ab2', () => {
     await assertFinishedItems(page, EXPECTED['40a43ab2'].finished);
     await waitForLine(page, '// STEP 26');
     assert.deepEqual(await exercisePage(page).files(), {
-      ...withNewStubs(draftsOf(r)[0]!),
+      ...asDownloaded(draftsOf(r)[0]!),
       'raft-step.txt': '26\n',
     });
   });
@@ -368,18 +368,18 @@ describe('release 79a04838', () => {
     const page = await openWithStorage(storageOf(r), 'steps/#exam-election');
     await assertFinishedItems(page, ['exam-election']);
     await waitForLine(page, '// my exam');
-    assert.deepEqual(await downloadFiles(page), { ...withNewStubs(draftsOf(r)[1]!), 'raft-step.txt': '9\n' });
+    assert.deepEqual(await downloadFiles(page), { ...asDownloaded(draftsOf(r)[1]!), 'raft-step.txt': '9\n' });
 
     await exercisePage(page).open(r.steps![0]!);
     await exercisePage(page).draft(0);
-    assert.deepEqual(await downloadFiles(page), { ...withNewStubs(draftsOf(r)[0]!), 'raft-step.txt': '1\n' });
+    assert.deepEqual(await downloadFiles(page), { ...asDownloaded(draftsOf(r)[0]!), 'raft-step.txt': '1\n' });
   });
 
   test('the zip with an exam opens whole', async () => {
     const page = await openWithStorage({ folders: {} }, 'steps/');
     await page.locator('input[type=file]').setInputFiles(savedFile('79a04838/exam.zip'));
     await page.waitForURL(/#follow$/);
-    assert.deepEqual(await downloadFiles(page), withNewStubs(readSavedZip('79a04838/exam.zip')));
+    assert.deepEqual(await downloadFiles(page), asDownloaded(readSavedZip('79a04838/exam.zip')));
   });
 });
 
