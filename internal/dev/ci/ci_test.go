@@ -45,7 +45,7 @@ func TestTheSharesCoverEveryStep(t *testing.T) {
 	want := wordsIn(t, "Makefile", `(?m)^STEPS = lint site-quick (.*)`)
 	for variable, values := range map[string][]string{
 		"SHARE":  wordsIn(t, ".github/workflows/ci.yml", `share: \[(.*)\]`),
-		"COMMIT": {"", "0000000a", "fffffffe" + strings.Repeat("f", 32)},
+		"COMMIT": {"", "00000009", "0000000a", strings.Repeat("f", 40)},
 	} {
 		var got []string
 		for _, value := range values {
