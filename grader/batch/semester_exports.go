@@ -33,7 +33,8 @@ type canvasFile struct {
 type seenExport struct {
 	File string `json:"file"` // relative to the course
 	Hash string `json:"hash"` // see lms.Snapshot.Hash
-	// Round orders the files by the run in which each first appeared. Files that are new in the same run share a number.
+	// Round is higher for files that were added to the course later. Files that "grade batch" first finds in the
+	// same run have the same Round.
 	Round int `json:"round"`
 }
 

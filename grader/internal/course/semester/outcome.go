@@ -88,7 +88,7 @@ type Change struct {
 	Student string   `json:"student"`
 	Before  *float64 `json:"before"`
 	After   *float64 `json:"after"`
-	// WasExcused is set if Before is nil because the student was excused. Excused is the same for After.
+	// An excused student has no grade. WasExcused marks that case for Before, and Excused marks it for After.
 	WasExcused bool      `json:"wasExcused,omitempty"`
 	Excused    bool      `json:"excused,omitempty"`
 	Reason     i18n.Text `json:"reason"`
