@@ -152,6 +152,10 @@ type Explanation struct {
 	// is unknown. Most causes, and most of their lines, are known only after explain.FindCauses.
 	Cause *Cause `json:"cause,omitempty"`
 
+	// Also lists up to two other mistakes that can have led to the failure as well, each with its sentence. The run
+	// doesn't show which mistake did, so if Also is present, Cause is only the first item of a list.
+	Also []Cause `json:"also,omitempty"`
+
 	// Steps explains the failure by the chain of events that led to it, oldest first, each as a sentence. It is absent
 	// if the grader has no explanation, or if the lab gives no hints.
 	Steps []TimelineEvent `json:"steps,omitempty"`
@@ -186,6 +190,18 @@ type Explanation struct {
 	// Unread describes what hindered the search for the cause, such as a variable that explain.FindCauses could not
 	// identify, and therefore didn't check. It is absent if there was no such problem.
 	Unread []i18n.Text `json:"unread,omitempty"`
+}
+
+// Causes returns Cause, followed by the items of Also. It is empty if Cause is nil.
+func (x *Explanation) Causes() []*Cause {
+	if x.Cause == nil {
+		return nil
+	}
+	all := []*Cause{x.Cause}
+	for i := range x.Also {
+		all = append(all, &x.Also[i])
+	}
+	return all
 }
 
 // A Withheld is an item of Failure.Withheld. Its JSON keys are "name" (a path or a function), "message" and, if it is

@@ -71,7 +71,7 @@ func Prepare(ctx context.Context, lab *grader.Lab, src submission.Source, r grad
 		return nil, err
 	}
 	if f := s.Sandbox.Failure; f != nil && graded.Failure != nil {
-		f.Cause = graded.Failure.Cause
+		f.Cause, f.Also = graded.Failure.Cause, graded.Failure.Also
 	}
 	return s, s.compile(ctx, src, o)
 }

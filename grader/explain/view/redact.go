@@ -64,8 +64,18 @@ func failureWithoutLines(original *grader.Failure) *grader.Failure {
 	if f.Cause == nil {
 		return &f
 	}
-	c := *f.Cause
-	f.Cause = &c
+	f.Cause = new(causeWithoutLines(*f.Cause))
+	if f.Cause.What.IsZero() {
+		f.Cause = nil
+	}
+	f.Also = nil
+	for _, c := range original.Also {
+		f.Also = append(f.Also, causeWithoutLines(c))
+	}
+	return &f
+}
+
+func causeWithoutLines(c grader.Cause) grader.Cause {
 	c.Place = nil
 	c.Omission = nil
 	c.Lost = ""
@@ -75,10 +85,7 @@ func failureWithoutLines(original *grader.Failure) *grader.Failure {
 	c.Others = nil
 	c.Stack = ""
 	c.Variable = ""
-	if c.What.IsZero() {
-		f.Cause = nil
-	}
-	return &f
+	return c
 }
 
 // WithHints returns a copy of f with only its first n hints, for a file whose reader could otherwise find the rest.

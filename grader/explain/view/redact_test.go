@@ -23,8 +23,8 @@ func TestNoFieldOfAnExplanationKeepsItsLine(t *testing.T) {
 		Failure: &grader.Failure{
 			Facts: grader.Facts{KeyHistory: &grader.KeyHistory{Place: place}},
 			Explanation: grader.Explanation{
-				Cause: &cause, Steps: []grader.TimelineEvent{{Code: file}}, Hints: []i18n.Text{hint},
-				Evidence: []i18n.Text{note}, EvidenceWithLines: []i18n.Text{hint, note},
+				Cause: &cause, Also: []grader.Cause{cause}, Steps: []grader.TimelineEvent{{Code: file}},
+				Hints: []i18n.Text{hint}, Evidence: []i18n.Text{note}, EvidenceWithLines: []i18n.Text{hint, note},
 			},
 		},
 	}
@@ -34,7 +34,7 @@ func TestNoFieldOfAnExplanationKeepsItsLine(t *testing.T) {
 	if err != nil || strings.Contains(got, file) || strings.Contains(got, "encoding") {
 		t.Errorf("got %s, %v; want neither the file nor the table", got, err)
 	}
-	if !strings.Contains(got, "It errs.") || test.Failure.Cause.Place == nil {
-		t.Errorf("got %s; want the sentence, and an unchanged original", got)
+	if strings.Count(got, "It errs.") != 4 || test.Failure.Cause.Place == nil || test.Failure.Also[0].Place == nil {
+		t.Errorf("got %s; want both sentences in both languages, and an unchanged original", got)
 	}
 }

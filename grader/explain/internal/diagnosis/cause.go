@@ -28,6 +28,7 @@ type Cause struct {
 	hints []i18n.Text            // if not nil, replaces the hints that the timeline suggests
 	steps []grader.TimelineEvent // if not nil, replaces the timeline's events
 	link  *stuckLink             // the two servers involved in a stall, or nil
+	also  []*Cause               // the items of Failure.Also; only addAlso writes it
 
 	// spots holds the executions of those Lines that come from a trace, until AddPaths has used them.
 	spots []activity.Spot
@@ -107,10 +108,14 @@ func (c *Cause) addLines(lines []Line) {
 // maxSteps is the number of trace positions that a rule may supply.
 const maxSteps = 2
 
-// AddPaths sets c.Paths from the execution trace in which c was just found. It does nothing for any other cause, or nil.
+// AddPaths sets c.Paths from the execution trace in which c was just found, and likewise for the mistakes listed with c.
+// It does nothing for any other cause, or nil.
 func AddPaths(c *Cause, t *exectrace.Trace, q activity.Query) {
 	if c == nil {
 		return
+	}
+	for _, other := range c.also {
+		AddPaths(other, t, q)
 	}
 	if at := c.place.At(); at >= 0 {
 		c.spots = append(c.spots, activity.Spot{At: at, Part: c.place.Part(), IsExtra: true})

@@ -34,7 +34,7 @@ func Choose(lab *grader.Lab, f grader.Failure, found Findings) grader.Failure {
 
 	c := ChooseCause(f.Cause, found)
 	if c != nil {
-		f.Cause = c.Stored()
+		f.Cause, f.Also = c.Stored(), c.storedAlso()
 		f.Conclusion = cmp.Or(c.What, f.Conclusion)
 		f.Steps = firstList(c.steps, f.Steps) // the events that prove the cause, instead of those near the violation
 	}

@@ -96,9 +96,13 @@ func PointingOnlyAt(whole *grader.Failure, file string) *grader.Failure {
 	if !strings.HasPrefix(f.Code, file+":") {
 		f.Code = ""
 	}
-	if f.Cause != nil && f.Cause.Place != nil && f.Cause.Place.File != file {
-		f.Cause = new(*f.Cause)
-		f.Cause.Place = nil
+	if f.Cause != nil {
+		f.Cause, f.Also = new(*f.Cause), slices.Clone(f.Also)
+	}
+	for _, c := range f.Causes() {
+		if c.Place != nil && c.Place.File != file {
+			c.Place = nil
+		}
 	}
 	return &f
 }
@@ -140,18 +144,19 @@ func quotingOnly(whole *grader.Failure, isShown func(file string) bool) *grader.
 		return &f
 	}
 
-	cause := *f.Cause
-	cause.Others = nil
-	if cause.Place != nil && !isShown(cause.Place.File) {
-		cause.Place = nil
+	f.Cause, f.Also = new(*f.Cause), slices.Clone(f.Also)
+	for _, c := range f.Causes() {
+		c.Others = nil
+		if c.Place != nil && !isShown(c.Place.File) {
+			c.Place = nil
+		}
+		if c.Omission != nil && !isShown(c.Omission.File) {
+			c.Omission = nil
+		}
+		c.Lines = only(c.Lines, func(l grader.CauseLine) bool { return isShown(l.File) })
+		c.Paths = shownPaths(c.Paths, isShown)
 	}
-	if cause.Omission != nil && !isShown(cause.Omission.File) {
-		cause.Omission = nil
-	}
-	cause.Lines = only(cause.Lines, func(l grader.CauseLine) bool { return isShown(l.File) })
-	cause.Paths = shownPaths(cause.Paths, isShown)
-	f.Cause = &cause
-	if cause.Lines == nil && cause.What.IsZero() {
+	if f.Cause.Lines == nil && f.Cause.What.IsZero() {
 		f.Cause = nil
 	}
 	return &f

@@ -29,7 +29,7 @@ func explainWithin(whole *grader.Failure, task Task) *grader.Failure {
 
 	// The learner's function has returned long ago. The cause only knows where the values of the last expression were
 	// assigned, and such a line may well be correct.
-	f.Cause, f.Hints = nil, nil
+	f.Cause, f.Also, f.Hints = nil, nil, nil
 	notes := []i18n.Text{i18n.New(
 		"The panic is in a part of the server that you can't see. That part is correct, but your function has left "+
 			"the server in a state that it doesn't expect.",
