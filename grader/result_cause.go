@@ -8,7 +8,13 @@ import (
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/sim/step"
 )
+
+// A StepID identifies a step of a run, so that a cause, an event, a row of a key's history and a row of the log can refer
+// to the same one. Its JSON keys are "record" (an index into the run's trace), "nth" (the number of statements that have
+// run since that record) and "inService" (true if that number leaves out Raft's statements).
+type StepID = step.ID
 
 // A Cause describes the point at which a run went wrong, and the code that ran there.
 type Cause struct {
@@ -22,6 +28,8 @@ type Cause struct {
 	Title  i18n.Text `json:"title"`
 	Time   sim.Time  `json:"time"`
 	Server int       `json:"server"`
+	// Step is the step that Time and Server belong to. It is absent if the cause is no single step of an execution trace.
+	Step StepID `json:"step,omitzero"`
 
 	// What describes the mistake. It is empty if the failure's own message is sufficient.
 	What i18n.Text `json:"what,omitzero"`

@@ -27,6 +27,8 @@ type KeyRow struct {
 	Server int       `json:"server"` // the node on which the event first happened
 	Who    i18n.Text `json:"who"`    // such as "group 1" or "client 0"
 	What   i18n.Text `json:"what"`
+	// Step is the step that Time and Server belong to. It is absent if the row is about no single step.
+	Step StepID `json:"step,omitzero"`
 	// Mark describes the wrong step that this row shows. At most one row has a Mark.
 	Mark    i18n.Text   `json:"mark,omitzero"`
 	Details []i18n.Text `json:"details,omitempty"`

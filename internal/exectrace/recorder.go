@@ -48,6 +48,7 @@ type Recorder struct {
 	writes          []write        // the values for the pending marks of kind Wrote
 	updates         []func(*Trace) // for the pending marks of kind updated
 	lastGoroutineID int32
+	statements      statementCounter
 
 	requests requestTracker
 	arriving map[int32]*Delivery // by goroutine: a delivery that gets the position of its next statement
@@ -90,7 +91,10 @@ func (r *Recorder) Full() bool { return r.trace.Full }
 func (r *Recorder) Ended() bool { return r.ended }
 
 // Trace returns the execution trace. Call it after the run.
-func (r *Recorder) Trace() *Trace { return &r.trace }
+func (r *Recorder) Trace() *Trace {
+	r.trace.isOfService = r.Log
+	return &r.trace
+}
 
 // Wrap returns a factory whose servers report the code that they execute to r. The given factory must use a
 // WebAssembly module that was instrumented for tracing.
@@ -161,6 +165,7 @@ func (r *Recorder) add(rec *sim.Record) (at int) {
 	}
 	t.Marks = append(t.Marks, mark)
 	t.records = append(t.records, kept)
+	r.statements = statementCounter{}
 
 	if r.OtherCost != nil {
 		r.otherCost = r.OtherCost()
@@ -239,6 +244,7 @@ func (r *Recorder) flush() (goroutine int32) {
 			w.At = len(t.Marks)
 			t.history[key] = append(t.history[key], w.Version)
 		}
+		m.nth = r.statements.count(m)
 		t.Marks = append(t.Marks, m)
 	}
 

@@ -46,6 +46,7 @@ type Trace struct {
 	ServerTypes map[int]string
 
 	violated     bool // the trace ends with a violation
+	isOfService  bool // the traced code is a service, without its Raft
 	records      []record
 	goroutines   []Goroutine // by ID
 	requestsByID map[requestID]*Request
@@ -70,6 +71,7 @@ type Mark struct {
 
 	Goroutine int32 // an ID that is unique within the run; see Goroutine
 	index     int32 // into Code.Statements, Trace.records, Recorder.writes or Recorder.updates, depending on Kind
+	nth       int32 // as in a step.ID
 }
 
 // Kind is the type of a Mark.

@@ -113,7 +113,7 @@ func TestCrashCutsOffTheRestOfAStep(t *testing.T) {
 	r.Watch(&sim.Record{Kind: sim.RecCrash, Flag: true})
 	r.Watch(&sim.Record{Kind: sim.RecViolation})
 
-	want := []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Recorded, index: 1}}
+	want := []Mark{{Kind: Ran, nth: 1}, {Kind: Recorded, Goroutine: 7}, {Kind: Recorded, index: 1}}
 	if !slices.Equal(r.Trace().Marks, want) {
 		t.Errorf("got %v, want %v", r.Trace().Marks, want)
 	}

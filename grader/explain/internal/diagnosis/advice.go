@@ -25,6 +25,7 @@ func Locate(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, ste
 	}
 
 	c := newCause(ruleNamed(string(step.Rule)), grader.CauseHarmless, step.Time, step.Server)
+	c.Step = t.StepAt(f.at)
 	c.Rule, c.What, c.Sentence = string(step.Rule), step.What, step.Sentence
 	c.addLines(f.lines())
 	if c.Lines == nil {

@@ -146,6 +146,7 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	}
 
 	c := newCause(deadlock, grader.CauseStall, t.Time(lockedAt), server)
+	c.Step = t.StepAt(lockedAt)
 	lock, lockLines := r.Statement(lockedAt), labelLock(r.show(i18n.Text{}, lockedAt))
 	last := r.findLatest(lockedAt, len(t.Marks)-1)
 	if returnedAt := r.findReturnWithLock(lockedAt, last); returnedAt >= 0 {

@@ -184,6 +184,7 @@ func (r *serviceRun) explainTimeouts(retries []*proposal) *Cause {
 
 func (r *serviceRun) stallAt(p *proposal, rule *rule, what sentence.Sentence, lines ...[]Line) *Cause {
 	cause := newCause(rule, grader.CauseStall, r.Time(p.start), p.server)
+	cause.Step = r.StepAt(p.start)
 	cause.say(what)
 	cause.addLines(slices.Concat(lines...))
 	return cause

@@ -78,6 +78,7 @@ func (r *serviceRun) explainBy(rules ...*rule) *Cause {
 		}
 
 		cause := newCause(rule, r.kindOf(rule), r.Time(f.at), f.server)
+		cause.Step = r.StepAt(f.at)
 		cause.say(f.message)
 		lines := f.lines()
 		cause.addLines(lines)

@@ -268,7 +268,7 @@ func (b *builder) format(f *finding) (rows []grader.KeyRow) {
 		}
 
 		out := grader.KeyRow{
-			Time: b.Time(r.at), Server: r.node, Who: r.who, What: r.what, Details: r.details,
+			Step: b.StepAt(r.at), Time: b.Time(r.at), Server: r.node, Who: r.who, What: r.what, Details: r.details,
 			Omitted: omitted, Minor: !slices.Contains(short, r),
 		}
 		omitted = 0

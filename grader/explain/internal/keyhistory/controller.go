@@ -49,6 +49,7 @@ func (s *scope) describeController() *grader.KeyHistory {
 func (s *scope) controllerCall(o *operation) grader.KeyRow {
 	r := grader.KeyRow{Time: s.Time(o.end), Server: o.node, Who: s.nameOf(o.node), What: i18n.Sprintf(
 		"%s returns (called at %s)", "%s 返回（%s 调用）", shorten(o.text, maxCall), seconds(s.Time(o.begin)))}
+	r.Step = s.StepAt(o.end)
 	if c := s.lastAnswer(o); c != nil {
 		r.Details = s.describeTries(o, c)
 		if !c.byLeader && len(s.leads) > 0 {

@@ -109,7 +109,7 @@ func (s *scope) describeGrowth() *grader.KeyHistory {
 	r := grader.KeyRow{Time: s.Time(last[name].at), Who: s.serverName(0), What: i18n.Sprintf(
 		"%s has grown %d times by now, far more often than there are keys",
 		"%s 到此时已增长 %d 次，远多于键的个数", shorten(name, maxCall), most)}
-	r.Lines = s.quoteLine(s.findWrite(last[name]))
+	r.Step, r.Lines = s.StepAt(last[name].at), s.quoteLine(s.findWrite(last[name]))
 	return &grader.KeyHistory{Title: i18n.New("The server's memory", "服务器的内存"), Rows: []grader.KeyRow{r}}
 }
 
