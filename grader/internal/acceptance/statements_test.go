@@ -353,6 +353,21 @@ var statements = []statement{
 		})
 		return first >= 0 && c.records[first].T == c.time
 	}),
+	newStatement("N enters term #, and still considers itself leader", func(c *traceChecker) bool {
+		var previous *sim.Status
+		for _, r := range c.records {
+			switch {
+			case r.Node != c.number(0):
+			case r.Kind == sim.RecBoot:
+				previous = nil
+			case r.Kind == sim.RecObserve && r.T == c.time && showsLeader(&r, c.number(1)):
+				return previous != nil && previous.Role == sim.Leader && previous.Term != r.Status.Term
+			case r.Kind == sim.RecObserve:
+				previous = r.Status
+			}
+		}
+		return false
+	}),
 	newStatement("N gets N's METHOD, and never replies", recordExists(sim.RecReceive, func(c *traceChecker, r *sim.Record) bool {
 		answers := func(reply *sim.Record) bool { return isReply(reply, "") && reply.Call == r.ID }
 		return isCall(c.findSend(r.ID), c.words[2]) && r.Peer == c.number(1) && !c.hasRecord(sim.RecSend, r.Node, answers)

@@ -6,6 +6,7 @@ package timeline
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -83,7 +84,21 @@ func (x *explainer) addCampaign(c *campaign) {
 			x.addSend(v.Answered)
 		}
 	}
-	x.addRow(c.wonAt, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(c.server), c.term)
+	x.addLeader(c.wonAt)
+}
+
+// addLeader adds the event that first shows a server as the leader of a term.
+func (x *explainer) addLeader(at int) {
+	e := &x.events[at]
+	x.addRow(at, "%v %v", "%v %v", x.node(e.node), e.describeLeader())
+}
+
+// describeLeader words such an event. It says nothing about an election, because the server only reports its own role.
+func (e *event) describeLeader() i18n.Text {
+	if ledBefore := e.becomesLeader() && e.index > 0; ledBefore {
+		return i18n.Sprintf("enters term %d, and still considers itself leader", "进入任期 %d，仍自认为是领导者", e.term)
+	}
+	return i18n.Sprintf("becomes leader of term %d", "成为任期 %d 的领导者", e.term)
 }
 
 // explainUsurper shows a request that only the leader of its term may send, and the election of that term. The term
@@ -108,7 +123,7 @@ func (x *explainer) explainUsurper() {
 
 	led := findLast(x.events[:sent], func(e *event) bool { return e.node == v.Server && e.becomesLeader() })
 	if led >= 0 {
-		x.addRow(led, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(v.Server), x.events[led].term)
+		x.addLeader(led)
 	}
 	x.addCampaign(election)
 	x.addSend(sent)

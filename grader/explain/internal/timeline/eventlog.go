@@ -259,7 +259,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 	case sim.RecObserve:
 		switch {
 		case e.becomesLeader():
-			return i18n.Sprintf("becomes leader of term %d", "成为任期 %d 的领导者", e.term)
+			return e.describeLeader()
 		case e.index > 0: // index is the term that the server led until now, or 0
 			return i18n.Sprintf("steps down in term %d", "在任期 %d 退位", e.term)
 		}

@@ -46,6 +46,23 @@ func TestADeposedLeaderIsShownWithTheElectionOfItsNewTerm(t *testing.T) {
 	}
 }
 
+// Server 0 takes the term of server 1's request, but keeps its role.
+func TestALeaderThatKeepsItsRoleWinsNoElection(t *testing.T) {
+	r := newRun(t, 3, 0)
+	r.at(1).elect(0, 2, 1)
+	r.at(2).elect(1, 2, 2)
+	r.at(3).observe(0, 2, sim.Leader)
+	v := r.violate(check.ElectionSafety, 0, 1)
+
+	const want = "enters term 2, and still considers itself leader"
+	if got := stepsOf(r.tl.Explain(v, NewMessages(nil), nil)); !slices.Contains(got, "server 0 "+want) {
+		t.Errorf("the timeline is %q, want %q in it", got, want)
+	}
+	if events, _ := r.tl.Since(0, NewMessages(nil)); events[len(events)-1].What.En != want {
+		t.Errorf("the log ends with %q, want %q", events[len(events)-1].What.En, want)
+	}
+}
+
 func TestWithoutTheNewLeadersRequestTheElectionIsStillShown(t *testing.T) {
 	r := newRun(t, 3, 0)
 	r.at(1).elect(1, 2, 4)

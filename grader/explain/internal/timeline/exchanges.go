@@ -212,7 +212,7 @@ func (x *explainer) explainStall() {
 
 	// Show the last election of the period.
 	if won := findLast(x.events, (*event).becomesLeader); won >= from {
-		x.addRow(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
+		x.addLeader(won)
 	}
 
 	x.out.Stuck = x.stuckServer(accepted, server, from)
