@@ -56,7 +56,7 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 			res.Status, run.Status = Failed, Failed
 			res.Failure = &Failure{Violation: Violation{
 				Kind: check.KindOf(check.Property(r.Name)), Property: r.Name, Section: hints[r.Name].Section, Seed: h.Seed,
-				Time: r.T, Server: r.Node, Message: i18n.Text{En: h.Failure["en"], Zh: h.Failure["zh"]},
+				Time: failureTime(&h, r), Server: r.Node, Message: i18n.Text{En: h.Failure["en"], Zh: h.Failure["zh"]},
 				Test: line, Source: h.Lines[line], History: decodeHistory(&h),
 			}}
 		}

@@ -119,12 +119,33 @@ func TestATraceWithAnUnknownPropertyIsRead(t *testing.T) {
 	}
 }
 
+// The violation of a stalled run is recorded after the search for a deadlock, and thus later than the failure.
+func TestATraceCarriesTheTimeOfItsFailure(t *testing.T) {
+	broken := sim.Record{T: 9, Kind: sim.RecViolation, Node: -1, Peer: -1, Name: string(check.LeaderElected)}
+	for name, c := range map[string]struct {
+		extra map[string]string
+		want  sim.Time
+	}{
+		"a stall":             {failureExtras(&Failure{Violation: Violation{Time: 5}}), 5},
+		"an old trace":        {nil, 9},
+		"no number":           {map[string]string{failedAtField: "soon"}, 9},
+		"a negative time":     {map[string]string{failedAtField: "-1"}, 9},
+		"after the violation": {map[string]string{failedAtField: "10"}, 9},
+	} {
+		h := sim.Header{Lab: "raft", Test: "election/initial", Servers: 3, Extra: c.extra}
+		got, _, err := ReadTrace(traceOf(t, h, broken))
+		if err != nil || got.Failure.Time != c.want {
+			t.Errorf("%s: got %+v, %v, want a failure at %d", name, got.Failure, err, c.want)
+		}
+	}
+}
+
 // A trace stores the client operations that show a failure. Traces are untrusted input, so a malformed history is
 // ignored.
 func TestATraceCarriesTheHistory(t *testing.T) {
 	lines := []check.Operation{{ID: 3, Client: "C0", Call: 5, Return: 9, Operation: `Append("a", "x")`, Result: "OK"}, {ID: 4, Client: "C1", Call: 6, Return: -1, Operation: `Get("a")`}}
 	broken := sim.Record{T: 9, Kind: sim.RecViolation, Node: -1, Peer: -1, Name: "Linearizability", Data: []byte("no order")}
-	h := sim.Header{Lab: "kv", Test: "faults/storm", Servers: 3, Clients: 2, Extra: encodeHistory(&Failure{
+	h := sim.Header{Lab: "kv", Test: "faults/storm", Servers: 3, Clients: 2, Extra: failureExtras(&Failure{
 		Violation: Violation{History: lines},
 	})}
 	got, _, err := ReadTrace(traceOf(t, h, broken))
@@ -132,7 +153,7 @@ func TestATraceCarriesTheHistory(t *testing.T) {
 		t.Errorf("expected %v, found %+v, %v", lines, got.Failure, err)
 	}
 
-	if encodeHistory(&Failure{}) != nil || encodeHistory(nil) != nil {
+	if failureExtras(&Failure{})[historyField] != "" || failureExtras(nil) != nil {
 		t.Error("a failure without a history has one in its trace")
 	}
 
