@@ -254,6 +254,10 @@ type StateRow struct {
 	Field  string   `json:"field"`  // name of the variable
 	Values []string `json:"values"` // indexed by server; "" if the server was down
 
+	// Names has the constants that the student's code uses for the values, such as "leader" for "2". A value without
+	// such a constant is absent.
+	Names map[string]string `json:"names,omitempty"`
+
 	// Changed is the virtual time of the variable's last change on any server. It is 0 if no change was recorded in
 	// the last second before the failure.
 	Changed sim.Time `json:"changed,omitempty"`

@@ -27,6 +27,8 @@ type Debugger struct {
 	states [][][]host.Field
 	// elements caches the functions that read values inside fields, such as S1.log[2].
 	elements map[variable]func(n int) string
+	// names has the student's constants, by which values are shown. Conditions accept both a name and its number.
+	names recording.Names
 	// goroutines returns the locks and goroutines of a server after a step.
 	goroutines func(step, server int) (string, error)
 	// lastWhen is the result of the most recent "when" command. Repeating the command continues the search from the
@@ -44,7 +46,7 @@ type whenResult struct {
 // stacks of a server after the given number of steps.
 func New(rec *recording.Recording, lang string, goroutines func(step, server int) (string, error)) *Debugger {
 	return &Debugger{
-		rec: rec, lang: lang, current: len(rec.Steps), goroutines: goroutines,
+		rec: rec, names: recording.NamesIn(rec.Program()), lang: lang, current: len(rec.Steps), goroutines: goroutines,
 		elements: make(map[variable]func(int) string),
 	}
 }
@@ -298,6 +300,10 @@ func (d *Debugger) until(arg string) string {
 		return problem.In(d.lang) + "\n"
 	}
 
+	if c.selectors == "" {
+		c.want = d.names.Value(c.field, c.want)
+	}
+
 	initial := d.valueAt(c.variable, d.current)
 	for n := d.current + 1; n <= len(d.rec.Steps); n++ {
 		value := d.valueAt(c.variable, n)
@@ -320,7 +326,7 @@ func (d *Debugger) print(arg string) string {
 		if problem != nil {
 			return problem.In(d.lang) + "\n"
 		}
-		fmt.Fprintf(&b, "%v = %s\n", v, d.formatValue(d.valueAt(v, d.current)))
+		fmt.Fprintf(&b, "%v = %s\n", v, d.formatValueOf(v, d.valueAt(v, d.current)))
 	}
 	return b.String()
 }
@@ -363,7 +369,7 @@ func (d *Debugger) state(arg string) string {
 			nameWidth = max(nameWidth, len(f.Name))
 		}
 		for _, f := range fields {
-			fmt.Fprintf(&b, "  %-*s  %s\n", nameWidth, f.Name, f.Value)
+			fmt.Fprintf(&b, "  %-*s  %s\n", nameWidth, f.Name, d.names.Of(f.Name, f.Value))
 		}
 	}
 	return b.String()

@@ -35,13 +35,13 @@ func (d *Debugger) formatStep() string {
 
 	details := d.rec.TraceStep(d.current - 1)
 	for i, e := range s.Events {
-		b.WriteString(formatWrites(s, details.Writes, i))
+		b.WriteString(d.formatWrites(s, details.Writes, i))
 		b.WriteString(d.formatEvent(s, e))
 	}
-	b.WriteString(formatWrites(s, details.Writes, len(s.Events)))
+	b.WriteString(d.formatWrites(s, details.Writes, len(s.Events)))
 
 	// Without a heading, a change at an unknown moment would seem to follow the events.
-	unordered := formatWrites(s, details.Writes, recording.UnknownMoment)
+	unordered := d.formatWrites(s, details.Writes, recording.UnknownMoment)
 	if unordered != "" && len(s.Events) > 0 {
 		b.WriteString(d.formatLine("  At some point in this step:", "  在这一步中的某个时刻："))
 	}
@@ -50,7 +50,7 @@ func (d *Debugger) formatStep() string {
 }
 
 // formatWrites lists the writes that come right after the given number of the step's events.
-func formatWrites(s *recording.Step, writes []recording.Write, events int) string {
+func (d *Debugger) formatWrites(s *recording.Step, writes []recording.Write, events int) string {
 	var changed []string
 	for _, c := range s.Changes {
 		changed = append(changed, c.Field)
@@ -61,12 +61,13 @@ func formatWrites(s *recording.Step, writes []recording.Write, events int) strin
 		if w.Events != events || repeatsRaft(w.Field, changed) {
 			continue
 		}
-		text := fmt.Sprintf("%s: %s → %s", w.Field, w.Before, w.After)
+		before, after := d.names.Of(w.Field, w.Before), d.names.Of(w.Field, w.After)
+		text := fmt.Sprintf("%s: %s → %s", w.Field, before, after)
 		if w.After == "" { // a pointer on the way to the field has changed, and has a separate row
 			continue
 		}
 		if w.Before == "" { // the server has just started, or a pointer has changed
-			text = w.Field + " = " + w.After
+			text = w.Field + " = " + after
 			if slices.Contains(zeroValues, w.After) && !losesFields(s, w.Field) {
 				continue
 			}

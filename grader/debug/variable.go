@@ -144,3 +144,11 @@ func (d *Debugger) formatValue(text string) string {
 	}
 	return nonValues[text].In(d.lang)
 }
+
+// formatValueOf is like formatValue, but prefers the student's name for a value of v, such as "leader" for 2.
+func (d *Debugger) formatValueOf(v variable, text string) string {
+	if v.selectors == "" {
+		text = d.names.Of(v.field, text)
+	}
+	return d.formatValue(text)
+}

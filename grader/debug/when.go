@@ -39,7 +39,7 @@ func (d *Debugger) when(arg string) string {
 				continue
 			}
 			note = d.formatLine("    assigns to %s, which was %s  %s  %s", "    给 %s 赋值，此前为 %s  %s  %s",
-				v.field, now, all[0].Code, strings.Map(spaceIfUnprintable, all[0].Source))
+				v.field, d.formatValueOf(v, now), all[0].Code, strings.Map(spaceIfUnprintable, all[0].Source))
 			note += d.formatLastChange(v, n)
 		} else if v.valueIn(d.valuesAt(n)) == host.Unknown {
 			// The step shows the change of the whole field, whose text may omit this element.
@@ -50,7 +50,7 @@ func (d *Debugger) when(arg string) string {
 		d.current = n
 		return d.formatStep() + note + d.formatVerdict() + d.formatEarlierAssignments(v)
 	}
-	return d.formatLine("%v has been %s from the start", "%v 从一开始就是 %s", v, d.formatValue(now))
+	return d.formatLine("%v has been %s from the start", "%v 从一开始就是 %s", v, d.formatValueOf(v, now))
 }
 
 // formatLastChange returns a line that names the last step, at or before step n, in which the value of v changed. It

@@ -33,8 +33,11 @@ func TestShowsVariablesPredictsTheReport(t *testing.T) {
 			t.Errorf("%s: ShowsVariables is true for a test that the result lacks", c.name)
 		}
 
-		f.State = []grader.StateRow{{Field: "x", Values: []string{"0"}, Relevant: true}}
+		f.State = []grader.StateRow{{Field: "x", Values: []string{"0"}, Names: map[string]string{"0": "follower"}, Relevant: true}}
 		r.Result(res)
+		if got := strings.Contains(b.String(), "x  follower"); got != c.want {
+			t.Errorf("%s: the report names the value: %t, want %t", c.name, got, c.want)
+		}
 		if got := strings.Contains(b.String(), "Your variables"); got != c.want {
 			t.Errorf("%s: the report has variables: %t, want %t", c.name, got, c.want)
 		}

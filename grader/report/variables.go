@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -28,7 +29,7 @@ func (r *Report) writeVariables(f *grader.Failure) {
 		}
 		cells := []string{sanitize(row.Field)}
 		for _, v := range row.Values {
-			cells = append(cells, sanitize(v))
+			cells = append(cells, sanitize(cmp.Or(row.Names[v], v)))
 		}
 
 		if longer := append(slices.Clip(table), cells); len(cells) == len(head) && r.tableFits(longer) {
@@ -91,6 +92,7 @@ func (r *Report) writeWideVariable(row grader.StateRow) {
 		if v == "" {
 			continue
 		}
+		v = cmp.Or(row.Names[v], v)
 		lines := []string{truncateMiddle(sanitize(v), room)}
 		if r.opts.State {
 			lines = wrap(sanitize(v), room)

@@ -13,11 +13,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/internal/activity"
 	"github.com/raftlab/raftlab/grader/explain/internal/scan"
-	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
 	"github.com/raftlab/raftlab/internal/check"
-	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -47,7 +44,7 @@ func Interview(ctx context.Context, p *grader.Program, r grader.Run) (*Recording
 	x := &interviewer{
 		Recording:   rec,
 		lines:       scan.Assignments(p.Sources()),
-		constants:   activity.FindConstants(tracer.Parse(p.Sources())),
+		names:       NamesIn(p),
 		state:       rec.State(0),
 		voteCalls:   make([]map[uint64]bool, rec.Servers()),
 		voteRequest: make([]string, rec.Servers()),
@@ -98,7 +95,7 @@ func ChooseQuestions(all []Question, pick uint64) []Question {
 type interviewer struct {
 	*Recording
 	lines     map[string][]string // source lines that assign to each field, by field name
-	constants activity.Constants
+	names     Names
 	questions [numQuestionKinds][]Question
 	state     [][]host.Field // each server's variables before the current step
 
@@ -154,17 +151,12 @@ func (x *interviewer) visitStep(i int) {
 		for _, c := range s.Changes {
 			if c.isQuotable(60) && isNumericOrBool(c.Before) {
 				x.ask(changesVariable, i, i18n.Sprintf("Why did %v change %s from %s to %s?", "%v 为什么把 %s 从 %s 改成 %s？",
-					name(n), c.Field, x.named(c.Field, c.Before), x.named(c.Field, c.After)),
+					name(n), c.Field, x.names.Of(c.Field, c.Before), x.names.Of(c.Field, c.After)),
 					x.describeEvent(s), x.describeChanges(s), x.describeAssignments(c.Field))
 				break
 			}
 		}
 	}
-}
-
-// named returns the student's name for a variable's value, such as "leader" for 2, or else the value.
-func (x *interviewer) named(variable, value string) string {
-	return x.constants.NameOf(exectrace.Variable(variable).Field(), value)
 }
 
 // arePeers reports whether two nodes are servers of the same Raft group.
@@ -302,7 +294,7 @@ func (x *interviewer) describeVariables(server int, words ...string) i18n.Text {
 		about := func(word string) bool { return strings.Contains(strings.ToLower(f.Name), word) }
 		fits := len(f.Value) <= 60 && len(list) < 6
 		if holdsLog(f) || (fits && slices.ContainsFunc(words, about)) {
-			list = append(list, f.Name+" = "+x.named(f.Name, f.Value))
+			list = append(list, f.Name+" = "+x.names.Of(f.Name, f.Value))
 		}
 	}
 	if list == nil {
@@ -316,7 +308,7 @@ func (x *interviewer) describeChanges(s *Step) i18n.Text {
 	var list []string
 	for _, c := range s.Changes {
 		if c.isQuotable(80) && len(list) < 6 {
-			list = append(list, fmt.Sprintf("%s: %s → %s", c.Field, x.named(c.Field, c.Before), x.named(c.Field, c.After)))
+			list = append(list, fmt.Sprintf("%s: %s → %s", c.Field, x.names.Of(c.Field, c.Before), x.names.Of(c.Field, c.After)))
 		}
 	}
 	if list == nil {

@@ -10,13 +10,10 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/explain/internal/activity"
 	"github.com/raftlab/raftlab/grader/explain/internal/sampler"
 	"github.com/raftlab/raftlab/grader/explain/internal/scan"
 	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
-	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
 	"github.com/raftlab/raftlab/internal/check"
-	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/roles"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -109,23 +106,18 @@ func (r *Recording) Variables() (*Variables, error) {
 	})
 	v.Fields = fields.list
 	v.Values = values.list
-	v.nameValues(activity.FindConstants(tracer.Parse(r.program.Sources())))
+	v.nameValues(NamesIn(r.program))
 	return v, err
 }
 
 // nameValues fills in v.Constants for the values that occur in the run.
-func (v *Variables) nameValues(constants activity.Constants) {
+func (v *Variables) nameValues(names Names) {
 	v.Constants = map[string]map[string]string{}
 	for _, change := range slices.Concat(v.Memory, v.Disk) {
 		field, value := v.Fields[change[2]], v.Values[change[3]]
-		name := constants.NameOf(exectrace.Variable(field).Field(), value)
-		if name == value {
-			continue
+		if known := names.add(v.Constants[field], field, value); known != nil {
+			v.Constants[field] = known
 		}
-		if v.Constants[field] == nil {
-			v.Constants[field] = map[string]string{}
-		}
-		v.Constants[field][value] = name
 	}
 }
 
@@ -180,7 +172,7 @@ func SampleState(ctx context.Context, p *grader.Program, t *grader.TestResult) (
 		Wrap: func(servers sim.Factory, _ func() int64) sim.Factory { return s.Wrap(servers) },
 	})
 
-	earlier, rows := stateRows(s.Earlier), stateRows(s.Last)
+	earlier, rows := stateRows(s.Earlier, Names{}), stateRows(s.Last, NamesIn(p))
 	for i, row := range rows {
 		isSame := func(old grader.StateRow) bool { return old.Field == row.Field && slices.Equal(old.Values, row.Values) }
 		if !slices.ContainsFunc(earlier, isSame) {
@@ -211,7 +203,7 @@ func (r *Recording) FailureState(f *grader.Failure) []grader.StateRow {
 		n--
 	}
 
-	rows := stateRows(r.State(n))
+	rows := stateRows(r.State(n), NamesIn(r.program))
 	for _, s := range r.Steps {
 		if s.Time < f.Time-recentWindow || s.Time > f.Time {
 			continue
@@ -228,7 +220,7 @@ func (r *Recording) FailureState(f *grader.Failure) []grader.StateRow {
 }
 
 // stateRows converts each server's variables to one row for each variable.
-func stateRows(state [][]host.Field) (rows []grader.StateRow) {
+func stateRows(state [][]host.Field, names Names) (rows []grader.StateRow) {
 	for server, fields := range state {
 		for _, field := range fields {
 			i := slices.IndexFunc(rows, func(row grader.StateRow) bool { return row.Field == field.Name })
@@ -237,6 +229,7 @@ func stateRows(state [][]host.Field) (rows []grader.StateRow) {
 				rows = append(rows, grader.StateRow{Field: field.Name, Values: make([]string, len(state))})
 			}
 			rows[i].Values[server] = field.Value
+			rows[i].Names = names.add(rows[i].Names, field.Name, field.Value)
 		}
 	}
 	return rows

@@ -119,6 +119,12 @@ func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 		}
 	}
 
+	rows := rec.FailureState(&grader.Failure{Violation: grader.Violation{Time: rec.Outcome.Run.Virtual}})
+	role := rows[slices.IndexFunc(rows, func(r grader.StateRow) bool { return r.Field == "role" })]
+	if role.Names["2"] != "leader" {
+		t.Errorf("the roles %q at the end have the names %q, want a leader", role.Values, role.Names)
+	}
+
 	// This function returns a server's value of votedFor after the trace record with the given index. A VariableChange
 	// is an array of four indexes: {record, server, field, new value}.
 	last := func(changes []recording.VariableChange, server, record int) (value string) {

@@ -96,6 +96,9 @@ func TestConstantsNameOnlyTheirFields(t *testing.T) {
 		if got := known.NameOf(c.field, c.value); got != c.want {
 			t.Errorf("%s=%s: got %s, want %s", c.field, c.value, got, c.want)
 		}
+		if got := known.ValueOf(c.field, c.want); got != c.value {
+			t.Errorf("%s=%s: got the value %s, want %s", c.field, c.want, got, c.value)
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/raftlab/raftlab/internal/exectrace"
 )
@@ -30,6 +31,14 @@ func (c Constants) NameOf(field, value string) string {
 		return fitting[0].name
 	}
 	return value
+}
+
+// ValueOf is the inverse of NameOf, and ignores case. It returns `name` unchanged if the field has no such constant.
+func (c Constants) ValueOf(field, name string) string {
+	if i := slices.IndexFunc(c[field], func(k constant) bool { return strings.EqualFold(k.name, name) }); i >= 0 {
+		return strconv.FormatInt(c[field][i].value, 10)
+	}
+	return name
 }
 
 // FindConstants finds the constants that each field is used with in assignments, comparisons and switch statements.
