@@ -423,7 +423,10 @@ func (s *shardTracker) decode(data []byte) *Content {
 
 // Inspect extracts the information about shards from a message, given its bytes and its decoded values.
 func Inspect(data []byte, values []payload.Value) *Content {
-	c := &Content{Config: parseJSONConfig(data)}
+	c := &Content{}
+	if configs := JSONConfigs(data); configs != nil {
+		c.Config = configs[0]
+	}
 	for _, v := range values {
 		c.add("", v)
 	}
@@ -490,20 +493,28 @@ func parseConfig(v payload.Value) *Config {
 	return c
 }
 
-// parseJSONConfig returns the configuration that a message contains as JSON, or nil. The labs use this format since
-// 2025.
-func parseJSONConfig(data []byte) *Config {
-	i := bytes.Index(data, []byte(`{"Num":`))
-	if i < 0 {
-		return nil
+// JSONConfigs returns the configurations that a message contains as JSON. The labs use this format since 2025.
+func JSONConfigs(data []byte) (configs []*Config) {
+	for {
+		i := bytes.Index(data, []byte(`{"Num":`))
+		if i < 0 {
+			return configs
+		}
+		if c := parseJSONConfig(data[i:]); c != nil {
+			configs = append(configs, c)
+		}
+		data = data[i+1:]
 	}
+}
 
+// parseJSONConfig returns the configuration with which data begins, or nil.
+func parseJSONConfig(data []byte) *Config {
 	var v struct {
 		Num    int
 		Shards []int
 		Groups map[int][]string
 	}
-	if json.NewDecoder(bytes.NewReader(data[i:])).Decode(&v) != nil {
+	if json.NewDecoder(bytes.NewReader(data)).Decode(&v) != nil {
 		return nil
 	}
 

@@ -317,12 +317,20 @@ func (b *builder) newStoredConfig(c *call) *storedConfig {
 	s.owner = s.config.OwnerOf(b.shard)
 	s.accepted = b.fieldText(c.reply, "Err") == `"OK"`
 
-	what := i18n.Sprintf("stores %s = configuration %d", "保存 %s = 配置 %d", s.key, s.config.Num)
-	if !s.accepted {
-		what = i18n.Sprintf("tries to store %s = configuration %d", "试图保存 %s = 配置 %d", s.key, s.config.Num)
+	// A value may hold several configurations, such as the current and the next one.
+	var configs []i18n.Text
+	for _, config := range shards.JSONConfigs(c.request.Data) {
+		text := i18n.Sprintf("configuration %d", "配置 %d", config.Num)
+		if owner := config.OwnerOf(b.shard); owner > 0 {
+			text = text.Add(i18n.Sprintf(" (shard %d in group %d)", "（分片 %d 属于组 %d）", b.shard, owner))
+		}
+		configs = append(configs, text)
 	}
-	if s.owner > 0 {
-		what = what.Add(i18n.Sprintf(" (shard %d in group %d)", "（分片 %d 属于组 %d）", b.shard, s.owner))
+	value := i18n.Join(configs, i18n.New(" and ", "，以及"))
+
+	what := i18n.Sprintf("stores %s = %v", "保存 %s = %v", s.key, value)
+	if !s.accepted {
+		what = i18n.Sprintf("tries to store %s = %v", "试图保存 %s = %v", s.key, value)
 	}
 	if !s.accepted {
 		what = what.Add(i18n.Sprintf(": %s", "：%s", b.formatMessage(c.reply)))
