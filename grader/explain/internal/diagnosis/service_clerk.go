@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/source/callgraph"
@@ -47,14 +48,21 @@ type mismatch struct {
 	invented bool            // no reply contains the returned error
 }
 
-// findClerkResult looks for the last operation on the failed key whose result doesn't follow from its replies.
+// findClerkResult looks for an operation of the failure whose result doesn't follow from its replies. A run may have
+// further such operations, but a report is about one incident.
 func (r *FailedRun) findClerkResult(x timeline.Explanation) *Cause {
 	failed := cmp.Or(r.loneOperation(), r.failedOperation(), r.abandonedOperation())
+	named := slices.DeleteFunc(slices.Clone(r.Operations), func(o *operation) bool {
+		return o != failed && !slices.ContainsFunc(r.Violation.History, func(h check.Operation) bool { return h.ID == o.ID })
+	})
+	// The Puts that the failure names come last, and so are examined first.
+	puts := slices.DeleteFunc(r.operationsNamed("Put"), func(o *operation) bool { return !mayMislead(o, named) })
+
 	visible := r.visiblePuts()
-	for _, o := range slices.Backward(r.operationsNamed("Get", "Put")) {
-		// Only an earlier Put with a definite result can make a later operation look wrong.
-		affectsLater := r.hasWrongAnswer() && o.Name == "Put" && o.Err != "ErrMaybe"
-		isRelevant := o == failed || (affectsLater && r.mayBeFailedKey(o.Key))
+	for _, o := range slices.Backward(append(puts, named...)) {
+		// Only a Put with a definite result can make another operation look wrong.
+		affectsOthers := r.hasWrongAnswer() && o.Name == "Put" && o.Err != "ErrMaybe"
+		isRelevant := affectsOthers || (o == failed && (o.Name == "Get" || o.Name == "Put"))
 		if !o.Returned() || !isRelevant {
 			continue
 		}
@@ -63,6 +71,14 @@ func (r *FailedRun) findClerkResult(x timeline.Explanation) *Cause {
 		}
 	}
 	return nil
+}
+
+// mayMislead reports whether a wrong result of a Put can make one of the named operations look wrong. That operation must
+// have seen the version before the Put, or the one after it. If no operation is named, any Put counts.
+func mayMislead(put *operation, named []*operation) bool {
+	return len(named) == 0 || slices.ContainsFunc(named, func(o *operation) bool {
+		return o.Key == put.Key && put.Begin <= o.End && (o.Version == put.Version || o.Version == put.Version+1)
+	})
 }
 
 // loneOperation returns the only operation that the violation names, or nil. A test may check it long after its return.
@@ -241,17 +257,6 @@ func (r *FailedRun) showReturns(pkg decls, o *operation, invented bool) []Line {
 		return explicit
 	}
 	return possible
-}
-
-// mayBeFailedKey reports whether the run failed because of a wrong result for the given key. It also returns true if
-// the failed operation is unknown.
-func (r *FailedRun) mayBeFailedKey(key string) bool {
-	history := r.Violation.History
-	if len(history) == 0 {
-		o := r.failedOperation()
-		return o == nil || o.Key == key
-	}
-	return slices.ContainsFunc(r.Operations, func(o *operation) bool { return o.ID == history[0].ID && o.Key == key })
 }
 
 // visiblePuts returns the Puts that certainly took effect: a Get returned their value and version, and no other Put
