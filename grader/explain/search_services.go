@@ -63,9 +63,10 @@ func (s *search) analyzeService(e *examination, trace *exectrace.Trace) {
 		e.found.History = keyhistory.Build(trace, keyhistory.Failure{
 			Servers: e.test.Servers, Groups: e.test.Groups(), Time: f.Time, Operations: f.History,
 			Judged: f.JudgedOperation, Stuck: f.StuckOperation, StuckSince: f.StuckSince,
-			Property: symptom.Property, Decode: symptom.Decode,
+			Property: symptom.Property, Decode: symptom.Decode, Refuses: symptom.Refuses,
 		})
 		symptom.Mistake, symptom.HasHistory = e.found.History.Mistake, e.found.History.History != nil
+		symptom.LostValue = e.found.History.LostValue
 	}
 
 	var againstRaft i18n.Text

@@ -226,6 +226,15 @@ var clientSentences = []causeSentence{
 			return o.end != nil && o.end.T == c.time && !slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), o.spans)
 		})
 	}},
+	{"no-reply", "returns-after-refusal", func(c *claim, client clientID, name string, server int, status string) {
+		o := c.requireReturn(client, name, "")
+		reply := findLast(c.messages, func(m *rpcMessage) bool {
+			return m.Node == server && slices.Contains(o.requests, m.request) && m.arrivedBy(o.end.T)
+		})
+		c.require(reply != nil && reply.field("Err").Text != `"OK"`, "it gets a reply without a result from that server")
+		field, value, _ := strings.Cut(strings.Fields(strings.Trim(status, "{}"))[0], ":")
+		c.require(reply.field(field).Text == value, "the reply has %s = %s", field, value)
+	}},
 	{"applied-twice", "appends-twice", func(c *claim, _ int, client clientID, field string) {
 		c.requireDataField(field)
 		c.requireOperation(client, "Append", "shows twice in a later Get", func(o *clientCall) bool {

@@ -92,9 +92,6 @@ var notAwaited = &rule{
 
 // findFalseAnswer returns the first false answer that can have caused the failure, or nil. It prefers a lost command.
 func (r *serviceRun) findFalseAnswer() (first *falseAnswer) {
-	if r.hasOtherWrongStep() {
-		return nil
-	}
 	for _, p := range r.proposals {
 		if !happensBefore(p.answered, r.failedAt()+1) || p.content == "" || !r.reportsSuccess(p) {
 			continue

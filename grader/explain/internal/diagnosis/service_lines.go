@@ -35,12 +35,6 @@ func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 // includes reports whether s counts as code of the operation. For a lock, the code of its clerk doesn't.
 func (o *clientOp) includes(s *statement) bool { return !o.isLockOp() || inFunction(o.name)(s) }
 
-// showEarlyReturn returns the line at which a client decided to return from operation o without a reply.
-func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
-	sent := o.tries[len(o.tries)-1].Sent
-	return r.showAction(firstFound(r.findBranch(o.node, sent, o.end, anything), r.findInGoroutine(sent, calling("Call"))))
-}
-
 // showFieldOrigin returns the source lines that set a field of a request. `sent` is the index in the execution trace
 // at which the request was sent. If the value was copied from the client's state, such as ck.seq, the last write to
 // ck.seq comes first.
@@ -81,16 +75,6 @@ func (r *serviceRun) showRenumbering(o *clientOp, until int) []Line {
 	return nil
 }
 
-// mayBeCachedReply reports whether the RPC is a retry that the server may have answered with a stored result. It
-// assumes so if the handler's last assignment only copies a value, without a call or a composite literal.
-func (r *serviceRun) mayBeCachedReply(o *clientOp, rpc *try) bool {
-	w := r.Statement(r.findInGoroutine(rpc.Answered, (*statement).Stores))
-	if w == nil || rpc == o.tries[0] {
-		return false
-	}
-	return !exectrace.Has[*ast.CompositeLit](w, nil) && w.Calls == nil
-}
-
 // showReplySource returns the last assignment that the RPC's handler executed.
 func (r *serviceRun) showReplySource(rpc *try) []Line {
 	last := r.findInGoroutine(rpc.Answered, anything)
@@ -124,13 +108,17 @@ func (r *serviceRun) placeOfAnswer(answered int) placeFinder {
 // statusFieldIn returns the field that s assigns if it tells how a request went, as Err and OK do, and otherwise "".
 func statusFieldIn(s *statement) string {
 	for _, name := range s.Names {
-		field, isField := strings.CutPrefix(name, ".")
-		isStatus := errorName.MatchString(field) || successName.MatchString(field)
-		if isField && isStatus && s.Assigns(name) != nil {
-			return field
+		if isStatusField(name) && s.Assigns(name) != nil {
+			return name[1:]
 		}
 	}
 	return ""
+}
+
+// isStatusField reports whether a name in a statement, such as ".Err", is a field that tells how a request went.
+func isStatusField(name string) bool {
+	field, isField := strings.CutPrefix(name, ".")
+	return isField && (errorName.MatchString(field) || successName.MatchString(field))
 }
 
 // placeOfResult returns the last statement of a function before a trace position, if it returns values.

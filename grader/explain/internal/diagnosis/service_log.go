@@ -138,6 +138,35 @@ func (r *serviceRun) indexEntries() {
 	}
 }
 
+// entryOf returns the first entry whose command may have been proposed for the operation o, or nil.
+func (r *serviceRun) entryOf(o *clientOp) *logEntry {
+	isOwn := func(p *proposal) bool {
+		// A goroutine that proposes for the handlers doesn't tell which request a command is for.
+		handled := r.GoroutineAt(p.start).Request
+		isHandled := func(c *try) bool { return c.Request == handled }
+		return p.start > o.begin && p.isFor(o) && (handled == nil || slices.ContainsFunc(o.tries, isHandled))
+	}
+	for _, e := range r.entries {
+		if e.deliveries[0].At > o.begin && slices.ContainsFunc(r.proposed[e.content], isOwn) {
+			return e
+		}
+	}
+	return nil
+}
+
+// mayHaveApplied reports whether a server's state may include an entry at a trace position. Besides the log, a snapshot
+// or a moved shard can have brought it there.
+func (r *serviceRun) mayHaveApplied(server int, e *logEntry, at int) bool {
+	first := e.deliveries[0]
+	meanwhile := func(event int) bool { return first.At <= event && event < at }
+	if r.groupOf(server) != e.group || slices.ContainsFunc(r.servers[server].crashes, meanwhile) {
+		return first.At < at
+	}
+	return slices.ContainsFunc(r.Log.Deliveries, func(d *exectrace.Delivery) bool {
+		return d.Server == server && meanwhile(d.At) && (d.Command == nil || d.Index >= first.Index)
+	})
+}
+
 // distrustsRaft reports whether Raft may have broken a promise on which a correct service relies.
 func (r *serviceRun) distrustsRaft() bool {
 	return !r.describeOddDelivery().IsZero() ||

@@ -21,23 +21,22 @@ var (
 // scalarsIn returns the fields of a message and of its nested structs, apart from lists and maps.
 func (r *serviceRun) scalarsIn(message *sim.Record) []payload.Field {
 	list, known := r.scalars[string(message.Data)]
-	if known {
-		return list
+	if !known {
+		list = scalarsOf(r.symptom.Decode(message.Data)...)
+		r.scalars[string(message.Data)] = list
 	}
+	return list
+}
 
-	var visit func(v payload.Value)
-	visit = func(v payload.Value) {
+func scalarsOf(values ...payload.Value) (list []payload.Field) {
+	for _, v := range values {
 		for _, f := range v.Fields {
 			if f.Value.Text != "" {
 				list = append(list, f)
 			}
-			visit(f.Value)
+			list = append(list, scalarsOf(f.Value)...)
 		}
 	}
-	for _, v := range r.symptom.Decode(message.Data) {
-		visit(v)
-	}
-	r.scalars[string(message.Data)] = list
 	return list
 }
 
@@ -58,32 +57,48 @@ func (r *serviceRun) repeats(a, b *try) bool {
 
 // A replyStatus summarizes the fields with which a reply tells how its request went.
 type replyStatus struct {
-	text            string // such as "WrongLeader=false Err=0 "
+	text            string // such as "WrongLeader:false Err:0 "
 	grants, refuses bool   // both are false if the names and values don't tell
+	asksAgain       bool   // a name such as ErrTimeout says that the refusal is no result of the operation
 }
 
-func (r *serviceRun) statusOf(c *try) (s replyStatus) {
-	for _, f := range r.scalarsIn(r.Record(c.Answered)) {
+func (s replyStatus) String() string { return "{" + strings.TrimSpace(s.text) + "}" }
+
+func (r *serviceRun) statusOf(c *try) replyStatus { return statusIn(r.scalarsIn(r.Record(c.Answered))) }
+
+// Refuses reports whether a reply says that its request was not carried out.
+func (s ServiceSymptom) Refuses(reply []byte) bool {
+	status := statusIn(scalarsOf(s.Decode(reply)...))
+	return status.asksAgain || (status.refuses && !status.grants)
+}
+
+func statusIn(fields []payload.Field) (s replyStatus) {
+	isFollower := false
+	for _, f := range fields {
 		switch text, isBool := f.Value.Text, f.Value.Kind == "bool"; {
 		case isBool && successName.MatchString(f.Name):
 			s.grants = s.grants || (text == "true" && !strings.HasSuffix(f.Name, "Leader"))
 			s.refuses = s.refuses || text != "true"
+			isFollower = isFollower || (text != "true" && strings.HasSuffix(f.Name, "Leader"))
 		case isBool && refusalName.MatchString(f.Name):
 			s.refuses = s.refuses || text == "true"
+			s.asksAgain = s.asksAgain || text == "true"
 		case errorName.MatchString(f.Name):
 			isResult := slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, text)
 			s.grants = s.grants || isResult
 			s.refuses = s.refuses || (!isResult && strings.HasPrefix(text, `"Err`))
+			s.asksAgain = s.asksAgain || refusalName.MatchString(strings.Trim(text, `"`))
 		default:
 			continue
 		}
-		s.text += f.Name + "=" + f.Value.Text + " "
+		s.text += f.Name + ":" + f.Value.Text + " "
 	}
+	s.asksAgain = s.asksAgain || (isFollower && !s.grants) // a follower may have the result of a duplicate
 	return s
 }
 
 // findUsualStatus returns the status of the replies that end most operations, or "". It reveals how a service with its
-// own codes, such as Err=0, says OK.
+// own codes, such as Err:0, says OK.
 func (r *serviceRun) findUsualStatus() string {
 	counts, all := map[string]int{}, 0
 	for _, p := range r.proposals {

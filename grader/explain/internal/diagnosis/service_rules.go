@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/explain/internal/keyhistory"
-	"github.com/raftlab/raftlab/grader/explain/internal/place"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
@@ -96,37 +95,6 @@ var raftSilent = &rule{
 	},
 }
 
-// noReply detects a clerk that returns a result without having received any reply.
-var noReply = &rule{
-	name:  "no-reply",
-	title: titleNoReply,
-	hint: i18n.New(
-		"Without a reply, a clerk can't know whether its operation has happened. It keeps trying until a server answers.",
-		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回复。"),
-	checkService: func(r serviceContext) *finding {
-		for _, o := range r.operations {
-			// The clerk asks a server, hears nothing, and still returns as if it knew the outcome.
-			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
-			asksServer := o.tries != nil && !o.isLockOp() // a lock leaves that to its clerk
-			if asksServer && claimsResult && !r.gotReply(o) && r.affectsSuspects(o) {
-				f := r.newFinding(o.end, sentence.New("returns-before-reply",
-					"Client %d returns from %s before any reply has arrived.",
-					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.showEarlyReturn(o))
-				return f.marking(func() *place.Place { return place.Returns(r.Trace, r.findInOperation(o, anything)) })
-			}
-		}
-		return nil
-	},
-}
-
-// affectsSuspects reports whether o is involved in the failure, or is an earlier write to the failing key. If the
-// failure names no operations, any operation counts.
-func (r *serviceRun) affectsSuspects(o *clientOp) bool {
-	return r.suspects == nil || slices.ContainsFunc(r.suspects, func(suspect *clientOp) bool {
-		return o == suspect || (o.writesTo(suspect.key) && o.begin < suspect.end)
-	})
-}
-
 // appliedTwice describes an Append that a server applies a second time.
 var appliedTwice = &rule{
 	name:  "applied-twice",
@@ -197,10 +165,8 @@ var sameNumbers = &rule{
 // findTwin returns another operation that began before o returned, and whose request has the same numbers, or nil.
 func (r *serviceRun) findTwin(o *clientOp) *clientOp {
 	numbersOf := func(o *clientOp) []payload.Number {
-		for _, c := range o.tries {
-			if r.symptom.Groups == 1 || r.groupOf(c.Peer) > 0 { // group 0 only has the configuration
-				return c.numbers()
-			}
+		if tries := r.triesForKey(o); len(tries) > 0 {
+			return tries[0].numbers()
 		}
 		return nil
 	}
@@ -230,20 +196,40 @@ var notStarted = &rule{
 	title: titleNotStarted,
 	hint:  hintThroughLog,
 	checkService: func(r serviceContext) *finding {
-		for _, o := range r.suspects {
-			c := o.answeredTry()
-			needsRaft := c != nil && !o.isLockOp() && r.usesRaft()
-			if !needsRaft || r.mayBeProposed(c) || r.mayBeCachedReply(o, c) {
-				continue
-			}
-			return r.newFinding(c.Answered,
-				sentence.New("answers-without-start",
-					"Server %d answers this request of client %d's %s without calling Start.",
-					"服务器 %d 没有调用 Start，就回复了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name),
-				r.showReplySource(c)).marking(r.placeOfAnswer(c.Answered))
+		c := r.findUnproposed()
+		if c == nil {
+			return nil
 		}
-		return nil
+		return r.newFinding(c.Answered,
+			sentence.New("answers-without-start",
+				"Server %d answers this request of client %d's %s without calling Start.",
+				"服务器 %d 没有调用 Start，就回复了客户端 %d 的 %s 的这个请求。", c.Peer, c.operation.client, c.operation.name),
+			r.showReplySource(c)).marking(r.placeOfAnswer(c.Answered))
 	},
+}
+
+// findUnproposed returns the RPC that gave an operation of the failure its result without a call of Start, or nil.
+func (r *serviceRun) findUnproposed() *try {
+	for _, o := range r.suspects {
+		c := o.answeredTry()
+		needsRaft := c != nil && !o.isLockOp() && r.usesRaft() && slices.Contains(r.triesForKey(o), c)
+		// If the value was lost in an earlier step, a Get that goes through the log would lack it too.
+		onlyShowsLoss := o.name == "Get" && r.symptom.LostValue != ""
+		if needsRaft && !onlyShowsLoss && !r.statusOf(c).asksAgain && !r.mayBeProposed(c) && !r.mayBeDuplicate(c) {
+			return c
+		}
+	}
+	return nil
+}
+
+// mayBeDuplicate reports whether a correct server may answer the request c from its table of duplicates.
+func (r *serviceRun) mayBeDuplicate(c *try) bool {
+	o := c.operation
+	if r.entries == nil { // the trace shows no deliveries
+		return len(r.triesForKey(o)) > 1
+	}
+	e := r.entryOf(o)
+	return (e != nil && r.mayHaveApplied(c.Peer, e, c.Answered)) || (o.name != "Get" && r.findTwin(o) != nil)
 }
 
 // mayBeProposed reports whether the server may have called Start for the request c before it answered.

@@ -35,6 +35,8 @@ type ServiceSymptom struct {
 	Decode          func(message []byte) []payload.Value
 	// Mistake is the first mistake in the history of the failing key, or nil.
 	Mistake *keyhistory.Mistake
+	// LostValue is set if that history shows the step at which this value is lost.
+	LostValue string
 }
 
 func (s *ServiceSymptom) isStall() bool   { return s.Property == check.ClientProgress }
@@ -66,7 +68,9 @@ func isAboutOperations(broken check.Property) bool {
 // againstRaft is a sentence about a delivery that a correct Raft doesn't make, or else empty.
 func FindInService(t *exectrace.Trace, s ServiceSymptom) (c *Cause, againstRaft i18n.Text) {
 	r := newServiceRun(t, s)
-	return r.findCause(), r.describeOddDelivery()
+	c = r.findCause()
+	r.listMistakes(c)
+	return c, r.describeOddDelivery()
 }
 
 // explainBy returns the cause that the first matching rule finds, or nil.
@@ -80,6 +84,7 @@ func (r *serviceRun) explainBy(rules ...*rule) *Cause {
 		cause := newCause(rule, r.kindOf(rule), r.Time(f.at), f.server)
 		cause.Step = r.StepAt(f.at)
 		cause.say(f.message)
+		cause.hint = f.hint
 		lines := f.lines()
 		cause.addLines(lines)
 		if f.place != nil {
@@ -137,7 +142,7 @@ type serviceRun struct {
 	proposed    map[string][]*proposal // by content
 	entries     []*logEntry            // in the order of their first deliveries
 	leads       map[int]uint64         // by server: the term that it leads at the end, or 0
-	falseAnswer func() *falseAnswer    // caches findFalseAnswer
+	falseAnswer func() *falseAnswer    // the result of findFalseAnswer, unless another wrong step may excuse it
 }
 
 // A clientOp is one operation of a client, such as a call of Put or of a lock's Acquire.
@@ -170,7 +175,12 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 	r.indexProposals()
 	r.indexEntries()
 	r.usualStatus = r.findUsualStatus()
-	r.falseAnswer = sync.OnceValue(r.findFalseAnswer)
+	r.falseAnswer = sync.OnceValue(func() *falseAnswer {
+		if r.hasOtherWrongStep() {
+			return nil
+		}
+		return r.findFalseAnswer()
+	})
 
 	for _, o := range r.operations {
 		if r.isSuspect(o) {

@@ -81,6 +81,7 @@ func (b *builder) findUnstoredWrite() *finding {
 	if b.isAnswered(r.call) {
 		r.code = b.findAcknowledgment(r.call)
 	}
+	r.loses = r.operation.value
 	if b.isNeverDelivered(r.operation) {
 		r.details = append(r.details, i18n.New("Raft delivers it to no server", "Raft 没有把它交付给任何服务器"))
 	}
@@ -130,52 +131,6 @@ func (b *builder) findMissingValue() *finding {
 		answer.details = append(answer.details, i18n.Sprintf("it restored a snapshot at %s", "它在 %s 恢复了快照", seconds(b.Time(code[0]))))
 	} else if len(code) == 0 && holder.change.group == b.groupOf(server) {
 		answer.details = append(answer.details, b.describeNoDelivery(answer.call)...)
-	}
-	return f
-}
-
-// findBrokenMove finds the step of a move that leaves behind the value which the row `holder` has stored. The row `end`
-// shows the consequence.
-func (b *builder) findBrokenMove(holder, end *row) *finding {
-	config := b.newestConfig()
-	if config == nil {
-		return nil
-	}
-	value, from, to := holder.change.stored(), b.groupNumber(holder.change.group), config.OwnerOf(b.shard)
-	lastRequest := func(id, until int) *row {
-		return b.lastRowBefore(until, func(r *row) bool { return b.reaches(r, id) })
-	}
-	gain := b.lastShardChangeIn(to, end.at)
-	arrives := func(r *row) bool {
-		isInTime := r == gain || r.at > holder.at
-		return isInTime && b.changesGroup(r, to) && r.change.holds(value)
-	}
-	if from == to || slices.ContainsFunc(b.changes, arrives) {
-		return nil
-	}
-
-	if push := lastRequest(to, end.at); push != nil && push.at > holder.at && carries(push.call.request, value) {
-		// The group may be right to refuse, as when the request is early or outdated. So its code is not quoted.
-		return &finding{row: b.failedRow(), related: []*row{push, gain, end}}
-	}
-	if gain == nil || lastRequest(from, gain.at) == nil {
-		return nil
-	}
-	ask := lastRequest(from, gain.at)
-	if slices.ContainsFunc(b.published(), func(s *storedConfig) bool { return s.row.at > ask.at && s.owner == from }) {
-		return nil // the request may belong to an earlier move in the opposite direction
-	}
-	f := &finding{row: ask, related: []*row{holder, gain}, reason: i18n.Sprintf(
-		"Group %d has %s when it answers %s, but group %d goes on without this value.",
-		"组 %[1]d 回复 %[3]s 时有 %[2]s，但组 %[4]d 没有得到这个值就继续运行了。", from, quote(value), methodOf(ask.call), to)}
-	switch {
-	case ask.call.answered < holder.at && b.layout.Since2025 && lastRequest(from, holder.at) == ask:
-		f.reason = i18n.Sprintf("Group %d answers %s, and then still stores %s, which group %d doesn't get.",
-			"组 %d 回复 %s 之后仍然存入了 %s，而组 %d 没有得到它。", from, methodOf(ask.call), quote(value), to)
-	case !b.stateAt(ask.call.request.Peer, ask.at).holds(value):
-		return nil
-	case ask.moves(value):
-		f.row, f.related = gain, []*row{ask, lastRequest(to, gain.at)}
 	}
 	return f
 }

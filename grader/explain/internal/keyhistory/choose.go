@@ -70,7 +70,7 @@ func (b *builder) finish(f *finding) Finding {
 		h.Notes = []i18n.Text{i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",
 			"历史记录到 %s 为止。到 %s 时，这个操作仍在等待。", seconds(b.End), seconds(b.failure.Time))}
 	}
-	return Finding{History: h, Fact: fact}
+	return Finding{History: h, Fact: fact, LostValue: f.row.loses}
 }
 
 // chooseCode finds the statements to quote for f's row.

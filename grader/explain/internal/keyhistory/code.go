@@ -196,6 +196,8 @@ func (b *builder) findCode(r *row) []int {
 	c := r.call
 	isStuck, isAnswered := b.isStuck(r.tries), b.isAnswered(c)
 	switch {
+	case r.aboutSender:
+		return r.code
 	case r.change != nil:
 		writes := b.findWrites(r.change)
 		return slices.Concat(writes, r.code, b.findGuard(r.change.turn, writes))

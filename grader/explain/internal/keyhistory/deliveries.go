@@ -232,7 +232,7 @@ func (b *builder) findDroppedWrite() *finding {
 		return nil
 	}
 
-	r := &row{at: d.At, node: server, who: b.serverName(server), code: code, what: i18n.Sprintf(
+	r := &row{at: d.At, node: server, who: b.serverName(server), code: code, loses: b.lost.value, what: i18n.Sprintf(
 		"gets %s from Raft, at index %d", "从 Raft 收到 %s（索引 %d）", shorten(b.lost.text, maxCall), d.Index)}
 	return &finding{row: r, reason: i18n.Sprintf(
 		"%v gets this write, but doesn't store %s, and later answers the %s without it.",

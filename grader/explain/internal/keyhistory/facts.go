@@ -20,7 +20,7 @@ func (b *builder) findFact() *finding {
 	case b.failed.end < 0:
 		checks = append(checks, b.findNextActor)
 	case b.failed.hasKey:
-		checks = append(checks, b.findDroppedWrite, b.findUnstoredWrite, b.findMissingValue)
+		checks = append(checks, b.findDroppedWrite, b.findUnstoredWrite, b.findMissingValue, b.findLostInMove)
 	default:
 		checks = append(checks, b.findUnfinishedChange)
 	}

@@ -9,7 +9,8 @@
 //  3. Make a row for each change of those variables (changes.go), and for each related request (requests.go).
 //  4. Find the first row that no correct service shows, and that can cause the failure (marks.go, restores.go and
 //     encoded.go). If there is none, find the row that conflicts with the failing operation (facts.go, answers.go, waits.go),
-//     or that keeps too much (size.go). An operation that is wrong by itself needs no such row (alone.go).
+//     or that keeps too much (size.go). An operation that is wrong by itself needs no such row (alone.go). If a value is
+//     lost in a move, that row is the earliest request, reply or change that lacks it (handovers.go).
 //  5. Choose the rows to show (choose.go), and quote that row's code (code.go, deliveries.go) with its values
 //     (conditions.go).
 //
@@ -18,6 +19,7 @@
 //
 // A false mark sends a student to correct code. So only a wrong step gets a mark ([MistakeKind.IsWrongStep]), and each
 // check prefers to miss a mistake. TestVerdicts in package acceptance fails if a mark is far from the planted bug.
+// A history has at most one mark. Package diagnosis lists further wrong steps next to it ([Mistake.WrongSteps]).
 //
 // A position, usually named `at`, is an index into the trace's Marks. The position -1 means "none".
 package keyhistory
@@ -42,6 +44,8 @@ type Finding struct {
 	// Fact is the sentence about the row that conflicts with the failing operation, if no row has a Mark. Without such a
 	// row, it tells how far a stuck or slow operation got.
 	Fact i18n.Text
+	// LostValue is set if Fact is about the step at which this value is lost. The failing operation only shows the loss.
+	LostValue string
 	// Mistake is the first mistake in the history.
 	Mistake *Mistake
 }
@@ -61,6 +65,20 @@ type Mistake struct {
 	// For AppliedTwice: the position at which the Append begins, and the field with the values.
 	Operation int
 	Field     string
+
+	later []*Mistake // the first wrong step of each other kind that doesn't follow from an earlier one
+}
+
+// WrongSteps returns those mistakes of a history that are wrong by their node's own state and inputs. m is the history's
+// first mistake, or nil.
+func (m *Mistake) WrongSteps() []*Mistake {
+	switch {
+	case m == nil:
+		return nil
+	case m.Kind.IsWrongStep():
+		return append([]*Mistake{m}, m.later...)
+	}
+	return m.later
 }
 
 // A MistakeKind tells which forbidden step a service took, such as removing the last copy of a value.
@@ -96,6 +114,7 @@ type Failure struct {
 	StuckSince      sim.Time          // the time from which nothing in the test holds up that operation
 	Property        check.Property
 	Decode          func(message []byte) []payload.Value
+	Refuses         func(reply []byte) bool // whether a reply says that its request was not carried out
 }
 
 // Build finds the history of the key that a failure is about, and the first mistake in it.
@@ -163,10 +182,12 @@ type row struct {
 	code    []int // the positions of the statements to show
 
 	place *place.Place // the statement that the history's sentence is about, or nil
+	loses string       // the value that is lost in this step, or ""
 
 	essential   bool       // the short report shows the row
 	isContext   bool       // the code may help, but the history's sentence is not about its first statement
 	waitsInCode bool       // the node waits in the first statement of the code when the trace ends
+	aboutSender bool       // the row shows a request, and its code is that of the sender
 	isRestart   bool       // the row shows that a group or server goes down or comes back
 	change      *change    // nil unless the row shows a change of variables
 	operation   *operation // nil unless the row shows the end of an operation

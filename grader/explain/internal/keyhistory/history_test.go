@@ -2,6 +2,7 @@ package keyhistory
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -246,6 +247,27 @@ func TestHistoriesOfOneGroup(t *testing.T) {
 	}
 }
 
+func TestAHistoryKnowsItsLaterWrongSteps(t *testing.T) {
+	s := newScript(t, 3)
+	s.begin(controller, "InitConfig").publish(1, 1)
+	put := s.put(1, "<a>")
+	s.move(2, 1, 2)
+	s.begin(rival, "ChangeConfigTo").publish(1, 1)
+	s.saveSnapshot(2)
+	s.restart(2, func(g exectrace.Scripted, kv *service) { kv.last = s.decode(g, 2).last })
+	get := s.get(2)
+	s.get(2) // the applier's turn for the first Get ends only now
+	s.fail(check.StaleRead, put, get)
+
+	var got []MistakeKind
+	for _, m := range Build(s.Trace(), s.failure).Mistake.WrongSteps() {
+		got = append(got, m.Kind)
+	}
+	if want := []MistakeKind{OlderConfig, WrongRestore}; !slices.Equal(got, want) {
+		t.Errorf("got the mistakes %v, want %v", got, want)
+	}
+}
+
 // Each run begins with configuration 1, in which group 1 has the key with the value <a>.
 func TestHistoriesOfShards(t *testing.T) {
 	var put check.Operation
@@ -255,12 +277,44 @@ func TestHistoriesOfShards(t *testing.T) {
 		c.repeat(group, args{Op: "Get", Key: key}, s.commit)
 		c.stall()
 	}
+	// moveWith moves the shard to group 2, but group 1 gives this answer to Freeze.
+	moveWith := func(s *script, answer reply) {
+		c := s.begin(controller, "ChangeConfigTo")
+		c.call(1, args{Op: "Freeze", Num: 2}, func(g exectrace.Scripted, n int, a args) reply {
+			s.commit(g, n, a)
+			return answer
+		})
+		c.ask(2, "Install", 2, nil)
+		c.ask(1, "Delete", 2, nil)
+		c.publish(2, 2)
+		c.end("")
+		s.fail(check.StaleRead, put, s.get(2))
+	}
 
 	for _, c := range []historyCase{
 		{"shard-arrives-empty", Unknown, func(s *script) {
 			c := s.begin(controller, "ChangeConfigTo")
 			c.ask(1, "Freeze", 2, nil)
 			c.ask(2, "Install", 2, nil)
+			c.ask(1, "Delete", 2, nil)
+			c.publish(2, 2)
+			c.end("")
+			s.fail(check.StaleRead, put, s.get(2))
+		}},
+		{"shard-leaves-empty", Unknown, func(s *script) { moveWith(s, reply{Err: "OK"}) }},
+		{"refusal-taken-for-the-shard", Unknown, func(s *script) { moveWith(s, reply{Err: "ErrNotReady"}) }},
+		{"shard-leaves-empty-and-moves-on", Unknown, func(s *script) {
+			moveWith(s, reply{Err: "OK"})
+			s.move(3, 2, 1)
+			s.fail(check.StaleRead, put, s.get(1))
+		}},
+		{"shard-arrives-but-is-not-stored", Unknown, func(s *script) {
+			c := s.begin(controller, "ChangeConfigTo")
+			install := args{Op: "Install", Num: 2, Data: c.ask(1, "Freeze", 2, nil)}
+			c.call(2, install, func(g exectrace.Scripted, n int, a args) reply {
+				a.Data = nil
+				return s.commit(g, n, a)
+			})
 			c.ask(1, "Delete", 2, nil)
 			c.publish(2, 2)
 			c.end("")
@@ -339,6 +393,14 @@ func TestHistoriesOfShards(t *testing.T) {
 			query := s.begin(clerk, "Query")
 			query.query()
 			s.fail(check.ShardAssignment, query.end("1"))
+		}},
+		{"two-configurations-in-one-value", Unknown, func(s *script) {
+			plan := `{"Now":` + s.stored + `,"Next":{"Num":2,"Shards":[2,1],"Groups":{}}}`
+			c := s.begin(controller, "ChangeConfigTo")
+			c.call(0, args{Op: "Put", Key: "plan", Value: plan},
+				func(exectrace.Scripted, int, args) reply { return reply{Err: "OK"} })
+			c.ask(1, "Freeze", 2, nil)
+			stuckGet(s, 1)
 		}},
 		{"shard-never-deleted", Unknown, func(s *script) {
 			s.put(1, strings.Repeat("<large>", 20))

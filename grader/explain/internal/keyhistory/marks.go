@@ -1,7 +1,7 @@
 package keyhistory
 
-// This file finds the rows that no correct service shows. Only the first one counts, because the later ones are
-// usually its consequences.
+// This file finds the rows that no correct service shows. The history is about the first one, because the later
+// ones are often its consequences.
 
 import (
 	"bytes"
@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/shards"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -42,10 +43,8 @@ func (b *builder) findFirstMistake() (*finding, *Mistake) {
 		return b.findRepeatedAppend()
 	}
 
-	f := slices.MinFunc(findings, func(x, y finding) int { return x.row.at - y.row.at })
-	if c := f.row.change; c != nil {
-		f.row.code = slices.Concat(f.row.code, b.findWrites(c), b.findOrigin(c))
-	}
+	slices.SortStableFunc(findings, func(x, y finding) int { return x.row.at - y.row.at })
+	f := findings[0]
 	if f.kind == LastCopy && !b.Full && b.failed != nil {
 		// If the value never reached the new owner, the removal itself is probably right.
 		holder := b.lastChange(f.row.at, func(c *change) bool { return c.stored() != "" })
@@ -54,13 +53,35 @@ func (b *builder) findFirstMistake() (*finding, *Mistake) {
 		}
 	}
 
-	f.row.place = b.placeOfChange(f)
-	m := &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code, Place: f.row.place}
+	m := b.newMistake(f)
+	m.later = b.findLaterMistakes(findings)
+	f.row.code, f.row.place = m.Code, m.Place
+	return &f, m
+}
+
+// findLaterMistakes returns the value of Mistake.later for the first of the findings, which are in chronological order.
+func (b *builder) findLaterMistakes(findings []finding) (later []*Mistake) {
+	seen := map[MistakeKind]bool{findings[0].kind: true}
+	for _, f := range findings[1:] {
+		// After a wrong restore, a correct check may compare a request's number with one that was lost.
+		mayFollow := f.kind == NumberGoesBack && (seen[NotRestored] || seen[WrongRestore])
+		if f.kind.IsWrongStep() && !seen[f.kind] && !mayFollow && f.row != findings[0].row {
+			later = append(later, b.newMistake(f))
+		}
+		seen[f.kind] = true
+	}
+	return later
+}
+
+func (b *builder) newMistake(f finding) *Mistake {
+	m := &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: slices.Clone(f.row.code), Place: b.placeOfChange(f)}
+	if c := f.row.change; c != nil {
+		m.Code = slices.Concat(m.Code, b.findWrites(c), b.findOrigin(c))
+	}
 	if overwrite := b.findOverwrite(m); overwrite >= 0 {
 		m.Code, m.Overwrites = slices.Insert(m.Code, 0, overwrite), true
-		f.row.code = m.Code
 	}
-	return &f, m
+	return m
 }
 
 // placeOfChange returns the statement that made the change which a finding's sentence is about, or nil. The sentence
@@ -69,6 +90,9 @@ func (b *builder) placeOfChange(f finding) *place.Place {
 	c := f.row.change
 	if c == nil || f.kind == NotRestored || f.kind == WrongRestore {
 		return nil
+	}
+	if f.kind == LastCopy && b.hasSentAway(f.row) {
+		return nil // a correct group also deletes a shard that it has handed over
 	}
 
 	for _, v := range c.versions {
@@ -83,6 +107,12 @@ func (b *builder) placeOfChange(f finding) *place.Place {
 		}
 	}
 	return nil
+}
+
+// hasSentAway reports whether the group that removes a value in a row has sent that value away since it last got it.
+func (b *builder) hasSentAway(removal *row) bool {
+	holder := b.lastChange(removal.at, func(c *change) bool { return c.stored() != "" })
+	return b.findDeparture(removal.change.group, holder.change.stored(), removal.at) >= 0
 }
 
 // canCause reports whether a mistake at the given position can have caused the failure.
@@ -243,7 +273,7 @@ func (b *builder) published() (list []*storedConfig) {
 		}
 	}
 	for _, s := range b.stores {
-		if read[s.key] && bytes.Count(s.row.call.request.Data, []byte(`{"Num":`)) > 1 {
+		if read[s.key] && len(shards.JSONConfigs(s.row.call.request.Data)) > 1 {
 			return nil
 		}
 		if s.accepted && read[s.key] && len(read) == 1 {
@@ -314,7 +344,7 @@ func (b *builder) findLateWrites() (findings []finding) {
 	for i := 1; i < len(writes); i++ {
 		r := writes[i]
 		old, now := writes[i-1].change.stored(), r.change.stored()
-		sent := b.findHandover(r.change.group, old, r.at)
+		sent := b.findDeparture(r.change.group, old, r.at)
 		// If several clients write the same value, another group may have got it from a client.
 		if sent < 0 || b.countWriters(old, func(a, b string) bool { return a == b }) > 1 {
 			continue
@@ -340,9 +370,9 @@ func (b *builder) findLateWrites() (findings []finding) {
 	return findings
 }
 
-// findHandover returns the first position before `until` at which a group sent a value to another group or to the
+// findDeparture returns the first position before `until` at which a group sent a value to another group or to the
 // controller, and after which it did not get the value back. It returns -1 if there is none.
-func (b *builder) findHandover(group int, value string, until int) int {
+func (b *builder) findDeparture(group int, value string, until int) int {
 	var sends []int
 	received := -1
 	note := func(message *sim.Record, sent, arrived int) {

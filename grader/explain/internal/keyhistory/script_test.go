@@ -101,6 +101,7 @@ func newScript(t *testing.T, groups int) *script {
 		Recorder: exectrace.NewRecorder(code, rival+1, sim.Never, 1_000_000), t: t,
 		source: strings.Split(string(source), "\n"), failure: Failure{Servers: servers, Groups: groups, Decode: decode},
 	}
+	s.failure.Refuses = func(reply []byte) bool { return strings.Contains(string(reply), "ErrNotReady") }
 	for n := range servers {
 		s.boot(n, nil)
 	}
