@@ -42,21 +42,20 @@ var logSentences = []causeSentence{
 		c.require(c.currentState().lacks(index, reply.request.log().at(index).term), "its log lacks the entry")
 	}},
 	{"no-match", "accepts-without-previous", func(c *claim, server, leader int, method string, index, term int) {
-		reply := findFirst(c.messages, func(m *rpcMessage) bool {
-			return m.Node == server && m.Peer == leader && m.accepts() && slices.Contains(m.request.arrivals, c.time)
+		reply := c.requireReply(func(m *rpcMessage) bool {
+			followsEntry := m.request.index() == index && m.request.logTerm() == term
+			return m.Peer == leader && m.method == method && m.accepts() && followsEntry
 		})
-		c.require(reply != nil && reply.method == method, "it accepts a request that arrives at that time")
-		c.require(reply.request.index() == index && reply.request.logTerm() == term, "the request follows that entry")
-		c.require(c.state(server, c.time-1).lacks(index, term), "it lacks the entry")
+		lacksAt := func(arrival sim.Time) bool { return arrival <= c.time && c.state(server, arrival-1).lacks(index, term) }
+		c.require(slices.ContainsFunc(reply.request.arrivals, lacksAt), "it lacks the entry when the request arrives")
 	}},
 	{"no-match", "commits-without-previous", func(c *claim, server, leader int, method string, index, term int) {
-		request := c.requireCommitInHandler(leader, method)
-		c.require(request.index() == index && request.logTerm() == term, "the request follows that entry")
+		c.requireCommitInHandler(leader, method, func(m *rpcMessage) bool { return m.index() == index && m.logTerm() == term })
 		c.require(c.state(server, c.time-1).lacks(index, term), "it lacks the entry")
 	}},
 	{"old-request", "commits-for-old-term", func(c *claim, server, own, leader int, method string, term int) {
-		request := c.requireCommitInHandler(leader, method)
-		c.require(request.term() == term && term < own && c.state(server, c.time-1).term == own, "these are the terms")
+		c.requireCommitInHandler(leader, method, func(m *rpcMessage) bool { return m.term() == term })
+		c.require(term < own && c.state(server, c.time-1).term == own, "these are the terms")
 	}},
 	{"leader-refused", "refuses-matching-request", func(c *claim, _ int, method string, leader, index int) {
 		reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.method == method && !m.accepts() })
@@ -206,12 +205,15 @@ func (c *claim) requireConfirmedUpTo(follower, term, confirmed, before int) {
 	c.require(found == confirmed && confirmed < before, "the follower has confirmed only that: it has confirmed %d", found)
 }
 
-// requireCommitInHandler requires that a request arrives at c.time, and that the server's commit index then grows.
-func (c *claim) requireCommitInHandler(sender int, method string) *rpcMessage {
-	request := findFirst(c.requests(sender), func(m *rpcMessage) bool {
-		return m.Peer == c.server && m.method == method && slices.Contains(m.arrivals, c.time)
-	})
-	c.require(request != nil, "that request arrives at that time")
+// requireCommitInHandler requires that the server's commit index grows at c.time, while it handles a matching request.
+func (c *claim) requireCommitInHandler(sender int, method string, match func(*rpcMessage) bool) {
+	c.require(slices.ContainsFunc(c.requests(sender), func(m *rpcMessage) bool {
+		if m.Peer != c.server || m.method != method || !match(m) {
+			return false
+		}
+		arrivals := filter(m.arrivals, func(t sim.Time) bool { return t <= c.time })
+		replies := filter(c.messages, func(reply *rpcMessage) bool { return reply.request == m && reply.T < c.time })
+		return len(replies) < len(arrivals)
+	}), "it is handling that request at that time")
 	c.requireChange("commits", func(old, now *serverState) bool { return now.commit > old.commit })
-	return request
 }

@@ -28,21 +28,14 @@ var serviceSentences = []causeSentence{
 	{"not-leader", "accepts-command-unelected", func(c *claim, server, term int) {
 		// The server's term may change while Start runs. The sentence may therefore name either the term that Start
 		// returned or the term of the new log entry.
-		call := c.requireEvent(sim.RecRequest, "accepts a command in that term", func(e *runEvent) bool {
-			answer := c.answerTo(e)
-			if e.Name != "start" || answer == nil || !answer.Flag {
-				return false
-			}
-			return int(answer.Term) == term || slices.Contains(c.state(server, answer.T).entries, serverEntry{term, commandIn(e)})
+		c.requireAcceptedCommand(func(call, answer *runEvent) bool {
+			return int(answer.Term) == term || slices.Contains(c.currentState().entries, serverEntry{term, commandIn(call)})
 		})
-		c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
+		c.require(!c.hasWon(server, term, c.time), "it lacks a majority")
 	}},
 	{"not-leader", "start-succeeds-unelected", func(c *claim, server, term int) {
-		call := c.requireEvent(sim.RecRequest, "Start returns that term", func(e *runEvent) bool {
-			answer := c.answerTo(e)
-			return e.Name == "start" && answer != nil && answer.Flag && int(answer.Term) == term
-		})
-		c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
+		c.requireAcceptedCommand(func(_, answer *runEvent) bool { return int(answer.Term) == term })
+		c.require(!c.hasWon(server, term, c.time), "it lacks a majority")
 	}},
 	{"start-result", "start-returns-wrong-index", func(c *claim, _, index, returned int) {
 		inLog := c.currentState().at(index).command

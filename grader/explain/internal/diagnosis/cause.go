@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"cmp"
 	"go/ast"
 	"slices"
 	"strings"
@@ -161,13 +160,22 @@ func Find(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, sympt
 	r := newReplay(t, known, messages, replayRules)
 	r.play()
 
-	f, sure := r.choose(symptom)
+	list, sure := r.list(symptom)
+	if list == nil || (list[0].rule.isStall() && !sure) {
+		return nil // a correct server may stall too, so a stall is no finding by itself
+	}
+
+	c := r.describe(list[0], sure)
+	for _, f := range list[1:] {
+		c.addAlso(r.describe(f, sure))
+	}
+	return c
+}
+
+// describe returns the cause for a finding in the result of the method list.
+func (r *replay) describe(f *finding, sure bool) *Cause {
 	kind := grader.CauseUnrelated
 	switch {
-	case f == nil:
-		return nil
-	case f.rule.isStall() && !sure:
-		return nil // a correct server may stall too, so this is no finding by itself
 	case f.rule.isStall():
 		kind = grader.CauseStall
 	case sure:
@@ -231,7 +239,7 @@ func FindLinked(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema,
 
 func (r *replay) causeOf(f *finding, kind grader.CauseKind, lines []Line) *Cause {
 	c := newCause(f.rule, kind, r.Time(f.at), f.server)
-	c.Rule = cmp.Or(string(f.observed), c.Rule)
+	c.Rule, c.Step = f.ruleName(), r.StepAt(f.at)
 	c.say(f.message)
 	c.hint = f.hint
 	c.link = f.link

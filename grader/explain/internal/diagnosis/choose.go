@@ -168,12 +168,11 @@ func chooseHints(lab *grader.Lab, f *grader.Failure, c *Cause, found Findings) (
 		}
 	}
 
-	own := c.ownHint()
-	if !own.IsZero() {
-		others = slices.DeleteFunc(slices.Clone(others), func(h i18n.Text) bool { return h == own })
-		hints = slices.Insert(others, 0, own)
+	own := c.listedHints()
+	if own != nil {
+		hints = slices.Concat(own, slices.DeleteFunc(slices.Clone(others), c.hasHint))
 	}
-	if len(hints) > 0 && (found.Timeline != nil || !own.IsZero()) {
+	if len(hints) > 0 && (found.Timeline != nil || own != nil) {
 		areGeneral = (defaultsAreGeneral && slices.Contains(defaults, hints[0])) || isGeneralHint(hints[0], f.Cause)
 	}
 
@@ -188,7 +187,7 @@ func chooseHints(lab *grader.Lab, f *grader.Failure, c *Cause, found Findings) (
 // choose returns the finding that best explains a failure, or nil. The result `sure` is false if the finding is an
 // action that Raft forbids, but nothing in the run links it to the failure.
 func (r *replay) choose(symptom Symptom) (f *finding, sure bool) {
-	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
+	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.position(), b.position()) })
 	found := slices.DeleteFunc(slices.Clone(r.findings), r.isHarmless)
 	linked := slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return !r.isLinked(f, symptom) })
 

@@ -122,7 +122,7 @@ type finding struct {
 	rule    *rule
 	topics  topic // the kinds of failures that this finding can explain; at least rule.topics
 	server  int
-	at      int   // the position of the mistake in the execution trace
+	at      int   // the trace position of the event that the message describes; it gives the cause its time
 	term    int64 // the term that the mistake concerns, usually the server's own, or 0 if it is unknown
 	message sentence.Sentence
 	ownID   string // the ID that the rule gave to the message, or "" if package observer wrote the message
@@ -132,6 +132,13 @@ type finding struct {
 	omission func() *grader.Omission
 	// lost is the variable whose value a restart lost, or "".
 	lost variable
+
+	// began, if not 0, is the position at which the action began that is complete at `at`, such as the call of Start for
+	// a sentence about its result. Findings are ordered by it, so that the action precedes its own effects.
+	began int
+	// canFollow is set if correct code may take this step after another mistake. The finding is then not listed next to
+	// a cause.
+	canFollow bool
 
 	// observed is the observer's name for the mistake if reportObserved made the finding, and otherwise "".
 	observed observer.Rule
@@ -173,6 +180,24 @@ func (f *finding) delaying(follower *server) *finding {
 func (f *finding) marking(find placeFinder) *finding {
 	f.place = find
 	return f
+}
+
+// beginningAt records the position at which the wrong action began, and returns f.
+func (f *finding) beginningAt(at int) *finding {
+	f.began = at
+	return f
+}
+
+// position returns the trace position by which findings are ordered.
+func (f *finding) position() int { return cmp.Or(f.began, f.at) }
+
+// ruleName returns the value of Cause.Rule for f.
+func (f *finding) ruleName() string { return cmp.Or(string(f.observed), f.rule.name) }
+
+// titleID is equal for findings that have the same title.
+func (f *finding) titleID() string {
+	id, _ := TitleOf(f.ruleName())
+	return id
 }
 
 // inTerm records the term that the mistake concerns, and returns f.
@@ -224,7 +249,7 @@ func (r ruleContext) report(s *server, at int, lines lineFinder, id, en, zh stri
 func (r ruleContext) reportSentence(s *server, at int, lines lineFinder, what sentence.Sentence) *finding {
 	f := &finding{
 		rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.reportedTerm),
-		message: what, lines: lines,
+		message: what, lines: lines, canFollow: slices.Contains(consequences, what.ID),
 	}
 	if len(r.findings) < maxFindings {
 		r.findings = append(r.findings, f)

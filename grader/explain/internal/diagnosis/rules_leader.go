@@ -245,10 +245,14 @@ var leaderCommit = &rule{
 
 		switch {
 		case r.lacksMajority(s, leader, i):
-			r.report(s, at, wrote, "commits-without-majority",
+			f := r.report(s, at, wrote, "commits-without-majority",
 				"Server %d commits entry %d, although no majority has it.",
 				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i,
-			).marking(commits).upTo(i).isHarmless = r.harmlessIfKept(i, term)
+			).marking(commits).upTo(i)
+			f.isHarmless = r.harmlessIfKept(i, term)
+			// A correct leader commits whatever its matchIndex allows.
+			match := r.Version(s.id, r.Match, s.at)
+			f.canFollow = r.Match == "" || r.hasMajority(s, func(peer *server) bool { return match.Element(peer.id) >= i })
 		case atRisk && !ownConfirmed && !r.unreadable:
 			r.report(s, at, wrote, "commits-old-term",
 				"Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
@@ -288,10 +292,12 @@ var followerCommit = &rule{
 				}
 			}
 		}
-		r.report(s, s.at, lines, "commits-alone",
+		f := r.report(s, s.at, lines, "commits-alone",
 			"Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
 			"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request,
-		).marking(r.markChange(s, r.Commit, allElements)).upTo(i).isHarmless = r.harmlessIfKept(i, term)
+		).marking(r.markChange(s, r.Commit, allElements)).upTo(i)
+		f.isHarmless = r.harmlessIfKept(i, term)
+		f.canFollow = r.unreadable || slices.ContainsFunc(s.requests, func(c *call) bool { return c.mayCommit(i, term) })
 	},
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.commit > max(c.old.commit, c.saved.commit) && r.hasUncommitted(s, s.commit) {
@@ -301,6 +307,17 @@ var followerCommit = &rule{
 			).marking(r.markAssignmentInMake(s, r.Commit))
 		}
 	},
+}
+
+// mayCommit reports whether request c may have told its receiver to commit the entry with index i and the given term.
+func (c *call) mayCommit(i, term int64) bool {
+	switch {
+	case c.asksForVote() || c.Refused():
+		return false
+	case !c.isAppend() || !c.namesEntry() || !c.request.Commit.Known():
+		return true
+	}
+	return i <= committedBy(c) && !c.contradicts(i, term)
 }
 
 // mayBeCommitted reports whether some leader may have committed the entry with index i and the given term. If that

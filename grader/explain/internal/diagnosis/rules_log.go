@@ -32,11 +32,13 @@ var entryDropped = &rule{
 		reliedOn := s.leads || i <= old.commit || i <= s.ackedIndex(s.term)
 		if term := old.log.Term(i); leader.log[i] == term && reliedOn {
 			lacksEntry := func(l roles.Log) bool { return l.Lacks(i, term) }
-			// The removal is harmless if the server has the entry again at the end of the run.
-			r.report(s, r.firstLogChange(s, old.at, s.at), r.blameLogChange(s, old), "removes-entry",
+			f := r.report(s, r.firstLogChange(s, old.at, s.at), r.blameLogChange(s, old), "removes-entry",
 				"Server %d removes entry %d from its log, although the entry doesn't conflict with the leader's log.",
 				"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i,
-			).marking(r.markLogChange(s, old, lacksEntry)).isHarmless = r.harmlessIfRegained(s, i, term)
+			).marking(r.markLogChange(s, old, lacksEntry))
+			// The removal is harmless if the server has the entry again at the end of the run.
+			f.isHarmless = r.harmlessIfRegained(s, i, term)
+			f.canFollow = s.lastRequest.contradicts(i, term)
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
@@ -52,6 +54,16 @@ var entryDropped = &rule{
 			f.isHarmless = func() bool { return s.applied >= w.index }
 		}
 	},
+}
+
+// contradicts reports whether request c has another entry at index i than one of the given term. A follower that accepts
+// the request must then remove its own entry. c may be nil.
+func (c *call) contradicts(i, term int64) bool {
+	if c == nil {
+		return false
+	}
+	k, entries := i-c.index()-1, c.request.Entries
+	return 0 <= k && k < int64(len(entries)) && entries[k].Term != term
 }
 
 // tailKept detects a follower that overwrites a conflicting entry, and keeps the entries after it.
@@ -207,10 +219,10 @@ var noMatch = &rule{
 
 		q := c.request
 		regains := r.harmlessIfRegained(s, c.index(), c.logTerm())
-		r.report(s, c.Arrived, func() []Line { return r.showConsistencyCheck(c) }, "accepts-without-previous",
+		r.report(s, r.now, func() []Line { return r.showConsistencyCheck(c) }, "accepts-without-previous",
 			"Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
 			"服务器 %d 接受了服务器 %d 的 %s，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
-		).marking(r.markAcceptance(c)).isHarmless = func() bool {
+		).marking(r.markAcceptance(c)).beginningAt(c.Arrived).isHarmless = func() bool {
 			return len(q.Entries) == 0 && (regains() || !r.wasReliedOn(c))
 		}
 	},
@@ -220,11 +232,11 @@ var noMatch = &rule{
 			return c.namesEntry() && c.index() > 0 && c.logTerm() > 0 && lacksAt(c.Arrived) && lacksAt(r.now)
 		}
 		if c := r.findUnansweredCommit(s, m.index, mismatches); c != nil {
-			r.report(s, c.Arrived, func() []Line { return append(r.showConsistencyCheck(c), r.showMissedCommit(c)...) },
+			r.report(s, r.lastCommit(s), func() []Line { return append(r.showConsistencyCheck(c), r.showMissedCommit(c)...) },
 				"commits-without-previous",
 				"Server %d commits while it handles server %d's %s, although it lacks the previous entry, number %d of term %d.",
 				"服务器 %d 在处理服务器 %d 的 %s 时提交了条目，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
-			).marking(r.markEarlyApply(s, m.index))
+			).marking(r.markEarlyApply(s, m.index)).beginningAt(c.Arrived)
 		}
 	},
 }
@@ -249,6 +261,9 @@ func (r *replay) findUnansweredCommit(s *server, index int64, invalid func(*call
 	}
 	return unanswered
 }
+
+// lastCommit returns the position at which the commit index of s last changed.
+func (r *replay) lastCommit(s *server) int { return r.Version(s.id, r.Commit, r.now).At }
 
 // wasReliedOn reports whether the wrongly accepted heartbeat c had consequences: the follower committed a wrong entry,
 // or the leader raised matchIndex to an entry that the follower lacks.

@@ -68,10 +68,11 @@ var oldRequest = &rule{
 	},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		if c := r.findUnansweredCommit(s, m.index, r.hasOldTerm); c != nil {
-			r.report(s, c.Arrived, r.blameTermComparison(c), "commits-for-old-term",
+			r.report(s, r.lastCommit(s), r.blameTermComparison(c), "commits-for-old-term",
 				"Server %d is in term %d, but it commits while it handles server %d's %s of term %d.",
 				"服务器 %d 处于任期 %d，却在处理服务器 %d 在任期 %[5]d 发出的 %[4]s 时提交了条目。",
-				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term()).marking(r.markEarlyApply(s, m.index))
+				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term(),
+			).marking(r.markEarlyApply(s, m.index)).beginningAt(c.Arrived)
 		}
 	},
 }
@@ -207,12 +208,12 @@ var notLeader = &rule{
 		if r.isUnelected(s, c.term()) {
 			// If GetState also reports the server as leader, this finding is dropped, because the rule notElected
 			// explains the mistake better.
-			r.report(s, r.now, r.blameRequestTerm(c), "sends-unelected",
+			f := r.report(s, r.now, r.blameRequestTerm(c), "sends-unelected",
 				"Server %d sends %s with term %d, although it has not won the election of that term.",
 				"服务器 %d 发出了任期为 %[3]d 的 %[2]s，但它并没有赢得该任期的选举。", c.Method, c.term(),
-			).marking(r.markRequestField(c, c.request.Term.Name())).inTerm(c.term()).isHarmless = func() bool {
-				return s.claimedTerms[c.term()]
-			}
+			).marking(r.markRequestField(c, c.request.Term.Name())).inTerm(c.term())
+			f.isHarmless = func() bool { return s.claimedTerms[c.term()] }
+			f.canFollow = r.Role == "" || s.leads // a wrong role makes correct code act as leader
 		}
 	},
 	onCommand: func(r ruleContext, s *server, c *start) {
@@ -236,17 +237,17 @@ var notLeader = &rule{
 			}))
 		}
 		if located {
-			r.report(s, c.Called, lines, "accepts-command-unelected",
+			r.report(s, c.Returned, lines, "accepts-command-unelected",
 				"Server %d accepts a command in term %d, although it has not won that election.",
 				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term,
-			).marking(r.markStartResult(c))
+			).marking(r.markStartResult(c)).beginningAt(c.Called)
 			return
 		}
 		// Without the entry, only Start's result is known. The server may have accepted the command as the leader of an
 		// earlier term, and learned of the new term before Start returned.
-		r.report(s, c.Called, lines, "start-succeeds-unelected",
+		r.report(s, c.Returned, lines, "start-succeeds-unelected",
 			"On server %d, Start returns true and term %d, although the server has not won the election of that term.",
 			"在服务器 %d 上，Start 返回了 true 和任期 %d，但该服务器并没有赢得这个任期的选举。", term,
-		).marking(r.markStartResult(c))
+		).marking(r.markStartResult(c)).beginningAt(c.Called)
 	},
 }

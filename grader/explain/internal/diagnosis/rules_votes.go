@@ -123,13 +123,16 @@ func (r *replay) explainVoteForOldLog(f *finding, c *call) {
 	v, stored := r.findWrongSnapshotTerm(c.To, c.Arrived, term)
 	// A program with a separate variable may never read the term in its log's first element.
 	isInUse := v == cmp.Or(r.Named.SnapshotTerm, r.Named.Log)
+	// The voter can only compare its log with what the request says.
+	requestIsOlder := c.logTerm() < term || (c.logTerm() == term && c.index() < last)
+	f.canFollow = !known || !c.namesEntry() || !requestIsOlder
 
 	switch {
 	case endsWithSnapshot && isInUse && stored < term:
 		compares := f.lines
 		f.lines = func() []Line { return append(r.showSnapshotTerm(c.To, c.Arrived, term), compares()...) }
 		f.marking(func() *place.Place { return r.placeSnapshotTerm(c.To, v, c.Arrived) })
-		f.hint = hintSnapshotTerm
+		f.hint, f.canFollow = hintSnapshotTerm, true
 		f.message = f.message.Add(sentence.New("stored-snapshot-term",
 			" It has stored term %d for the last entry of its snapshot.",
 			"它为快照的最后一个条目记下的任期却是 %d。", stored))
@@ -230,7 +233,7 @@ var secondVote = &rule{
 			f.lines = func() []Line { return append(r.showChange(s.id, v, cleared), r.showChange(s.id, v, to)...) }
 			f.marking(func() *place.Place { return r.placeChange(s.id, v, allElements, to) })
 		case cleared >= 0:
-			f.rule = voteForgotten
+			f.rule, f.canFollow = voteForgotten, false
 			f.at = cleared
 			f.lines = func() []Line { return r.showChange(s.id, v, cleared) }
 			f.marking(func() *place.Place { return r.placeChange(s.id, v, allElements, cleared) })

@@ -4,11 +4,17 @@ import (
 	"cmp"
 
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
 
 // TitleOf returns the title of the named rule's mistake. Rules that detect the same mistake have the same id. The id is
 // "" if the rule is unknown, or only shows where the program failed.
 func TitleOf(rule string) (id string, title i18n.Text) {
+	if rule == string(observer.WrongCommit) {
+		// It is part of leaderCommit, but only a request is known. Make, for example, may have set the commit index.
+		return rule, i18n.New("An entry is announced as committed too early", "过早宣布条目已经提交")
+	}
+
 	r := ruleNamed(rule)
 	if r.title.en == "" {
 		return "", i18n.Text{}
