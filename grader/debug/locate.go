@@ -52,12 +52,19 @@ func (d *Debugger) formatFailure() string {
 	return strings.Map(spaceIfUnprintable, f.Message.In(d.lang)) + "\n"
 }
 
-// formatCause returns a line about the failure's cause, or "".
+// formatCause returns a line about the failure's cause, or "". Several mistakes get a line each.
 func (d *Debugger) formatCause() string {
 	c := d.rec.Test.Failure.Cause
 	n := d.causeStep()
 	if c == nil {
 		return ""
+	}
+	if f := d.rec.Test.Failure; len(f.Also) > 0 {
+		var b strings.Builder
+		for line := range strings.SplitSeq(view.DescribeCauses(f).In(d.lang), "\n") {
+			writeLine(&b, "%s", line)
+		}
+		return b.String()
 	}
 
 	text := c.Title

@@ -78,6 +78,10 @@ func (r *Report) writeWords(label string, p view.Problem) {
 	if p.Line != nil {
 		p.Where = i18n.Verbatim(p.Line.Place())
 	}
+	isList := len(f.Also) > 0
+	if isList {
+		p.Where = i18n.Text{} // each item has its place
+	}
 	message := r.localize(f.Message)
 	if label != "" && !r.opts.Verbose { // a panic's text can have any length, and would push the code off the screen
 		message = truncate(strings.Join(strings.Fields(message), " "), 2*maxTextWidth)
@@ -85,6 +89,8 @@ func (r *Report) writeWords(label string, p view.Problem) {
 	r.writeFinding(label, message, p)
 
 	switch {
+	case isList:
+		r.writeList(f)
 	case p.IsNoteRepeated:
 	case f.Unfinished && view.HasSentence(f):
 		r.writeSentence(f.Cause.What, r.style.plain)
@@ -94,7 +100,9 @@ func (r *Report) writeWords(label string, p view.Problem) {
 	default:
 		r.writeSentence(view.OpeningOf(f).Conclusion, r.style.plain)
 	}
-	r.writeSentence(view.Missing(f.Cause), r.style.plain)
+	if !isList {
+		r.writeSentence(view.Missing(f.Cause), r.style.plain)
+	}
 	for _, note := range view.Notes(f) {
 		r.writeSentence(note, r.style.plain)
 	}
@@ -118,7 +126,9 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	r.writeText("", r.tr("%s fails. The full report follows.",
 		"%s 未通过。完整的报告稍后给出。", fullName(t)), r.style.bad)
 	r.writeWords("", view.FailureProblem(t))
-	r.quote("  ", view.MarkedLines(f.Cause))
+	if len(f.Also) == 0 { // the words of a list have its lines
+		r.quote("  ", view.MarkedLines(f.Cause))
+	}
 	if f.KeyHistory != nil && !view.HasLines(f) && !f.Unfinished {
 		r.writeKeyHistory(f.KeyHistory)
 	}

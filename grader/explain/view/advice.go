@@ -104,6 +104,9 @@ func FindAdvice(t *grader.TestResult) Advice {
 		if key := MistakeKey(t.Failure); key != "" {
 			f.failed = append(f.failed, key)
 		}
+		for _, listed := range Findings(t.Failure) {
+			f.failed = append(f.failed, CauseKey(listed.Cause))
+		}
 	}
 	for _, run := range t.Runs {
 		for _, step := range run.WrongSteps {

@@ -4,6 +4,8 @@ package view
 // step that fails a test is not listed as a warning too.
 
 import (
+	"strings"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -12,13 +14,17 @@ import (
 // MistakeKey identifies the mistake behind f by its rule and its function, or by the place and the caller of a panic or
 // an exit. It ignores a rule's line within the function, because two runs can break a rule at different lines for one
 // reason. A cause without lines has only its rule. Rules with one title count as the same. The key is "" if nothing is
-// known about the cause.
+// known about the cause. The key of several mistakes consists of all their keys.
 func MistakeKey(f *grader.Failure) string {
 	if isBareStop(f) {
 		return f.Code + " " + Caller(f) // different bugs can fail in the same helper
 	}
 	if f.Cause != nil {
-		return CauseKey(f.Cause)
+		var keys []string
+		for _, c := range f.Causes() {
+			keys = append(keys, CauseKey(c))
+		}
+		return strings.Join(keys, ", ")
 	}
 	if leads := Leads(f); leads != nil { // only the history of a key quotes code
 		return f.Property + " " + functionOf(leads[0])
@@ -66,6 +72,7 @@ func Title(f *grader.Failure) i18n.Text {
 	c := f.Cause
 	summary := Summarize(c)
 	switch isCertain := c.IsProven() || c.Is(grader.CauseStall); {
+	case len(f.Also) > 0: // a heading would single out one of the mistakes
 	case c.IsProven() && summary.ID != "":
 		return summary.Title
 	case isCertain && !c.What.IsZero():

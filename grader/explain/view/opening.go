@@ -25,7 +25,8 @@ type Opening struct {
 	Notes []i18n.Text `json:"notes,omitempty"`
 
 	Cause *grader.Cause `json:"cause,omitempty"`
-	// Proven is set if Cause is a mistake that led to the failure. Otherwise, Cause is only an observation.
+	// Proven is set if Cause is a mistake that led to the failure. Otherwise, Cause is only an observation, or the
+	// first of several mistakes.
 	Proven bool `json:"proven,omitempty"`
 	// Missing describes the code that the student left out, unless Cause already does.
 	Missing i18n.Text `json:"missing,omitzero"`
@@ -41,6 +42,9 @@ type Opening struct {
 	Code []Quote `json:"code,omitempty"`
 	// Line is the failure's place, which an editor may open. It is nil if there is none.
 	Line *Line `json:"line,omitempty"`
+	// Also lists further mistakes. A page numbers them from 2 on, and draws Cause in the same way as number 1. The last
+	// of the Notes then introduces the list.
+	Also []Finding `json:"also,omitempty"`
 	// Property names the failed check. It is empty if the grader itself failed.
 	Property i18n.Text `json:"property,omitzero"`
 }
@@ -48,9 +52,12 @@ type Opening struct {
 // OpeningOf returns the opening of f.
 func OpeningOf(f *grader.Failure) Opening {
 	o := Opening{
-		Message: f.Message, Notes: append(Withheld(f), Notes(f)...), Cause: f.Cause, Proven: f.Cause.IsProven(),
+		Message: f.Message, Notes: append(Withheld(f), Notes(f)...), Cause: f.Cause, Proven: HasProvenCause(f),
 		Conclusion: conclusion(f), Code: Code(f, false), Line: PlaceLine(PlaceOf(f)), Property: property(f),
 		Missing: Missing(f.Cause), Observation: Observation(f),
+	}
+	if list := Findings(f); list != nil {
+		o.Notes, o.Also = append(o.Notes, ListHeading(f)), list[1:]
 	}
 	if ShowsDifference(f) {
 		o.Expected, o.Found = f.Expected, f.Found

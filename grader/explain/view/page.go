@@ -84,10 +84,12 @@ func labels(f *grader.Failure) []Label {
 		list = append(list, Label{Time: f.Time, Node: -1, Operation: f.JudgedOperation, Lines: []i18n.Text{text}})
 	}
 
-	if c != nil && c.Server >= 0 {
-		// The title tells a proven mistake from a guess.
-		at := i18n.Sprintf("%.3f s", "%.3f 秒", float64(c.Time)/float64(sim.Second))
-		list = append(list, Label{Time: c.Time, Node: c.Server, Lines: []i18n.Text{at, c.Title}})
+	for _, c := range f.Causes() {
+		if c.Server >= 0 {
+			// The title tells a proven mistake from a guess.
+			at := i18n.Sprintf("%.3f s", "%.3f 秒", float64(c.Time)/float64(sim.Second))
+			list = append(list, Label{Time: c.Time, Node: c.Server, Lines: []i18n.Text{at, c.Title}})
+		}
 	}
 	return list
 }

@@ -114,6 +114,10 @@ func FailureProblem(tests ...*grader.TestResult) Problem {
 		parts := strings.Join(slices.Compact(unwrittenParts), ", ")
 		p.Kind = KindUnwritten
 		p.Note = i18n.Sprintf("Tests of %s need code that is missing", "%s 的测试需要的代码还没有写", parts)
+	case len(f.Also) > 0:
+		p.Note, p.IsNoteRepeated = ListHeading(f), true
+		p.Line, p.Where = nil, listPlaces(f)
+		return p
 	case Title(f) != f.Message:
 		p.Note = Title(f)
 	case HasSentence(f) && HasLines(f):

@@ -166,7 +166,7 @@ type Test struct {
 	Story    string     `json:",omitzero"` // the explanation of the failure, as written by report.Report.Brief
 	File     string     `json:",omitzero"` // File and Line are the most relevant position in the student's code, if known
 	Line     int        `json:",omitzero"`
-	// WrongStep describes the server's mistake that caused the failure. It is empty if the grader can't describe one.
+	// WrongStep describes the mistakes that can have caused the failure. It is empty if the grader can't describe one.
 	WrongStep string `json:"-"`
 	// LocalProperty is Property in the sheet's language. Property stays English, because programs read it.
 	LocalProperty string `json:",omitzero"`
@@ -392,12 +392,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	report.New(&b, o).Brief(t)
 	x.Story = strings.TrimLeft(b.String(), "\n")
 	x.File, x.Line = parsePosition(report.Place(f))
-	if c := f.Cause; c != nil && !c.What.IsZero() {
-		x.WrongStep = i18n.Sprintf("%v: %v", "%v：%v", c.Title, c.What).In(o.Lang)
-		if missing := view.Missing(c); !missing.IsZero() {
-			x.WrongStep += i18n.Sprintf(" %v", "%v", missing).In(o.Lang)
-		}
-	}
+	x.WrongStep = view.DescribeCauses(f).In(o.Lang)
 	return x
 }
 

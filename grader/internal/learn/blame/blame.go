@@ -59,14 +59,21 @@ func (f Folder) Blame(n int, failed []*grader.TestResult) Verdict {
 		return Verdict{Test: t}
 	}
 
-	cause := *t.Failure.Cause
-	cause.Lines = nil
-	for _, l := range t.Failure.Cause.Lines {
-		if f.exerciseAt(l.File, l.Line) == step {
-			cause.Lines = append(cause.Lines, l)
+	// Of several causes, the verdict gets the first one that has lines in the exercise.
+	v := Verdict{Test: t, Step: step}
+	for _, c := range t.Failure.Causes() {
+		var own []grader.CauseLine
+		for _, l := range c.Lines {
+			if f.exerciseAt(l.File, l.Line) == step {
+				own = append(own, l)
+			}
+		}
+		if own != nil && v.Cause == nil {
+			v.Cause = new(*c)
+			v.Cause.Lines = own
 		}
 	}
-	return Verdict{Test: t, Step: step, Cause: &cause}
+	return v
 }
 
 // blameByOwnChecks returns the verdict for the earliest exercise whose own check failed, or the zero Verdict.
@@ -107,8 +114,8 @@ type Line struct {
 }
 
 func causeLines(failure *grader.Failure) (lines []Line) {
-	if failure.Cause != nil {
-		for _, l := range failure.Cause.Lines {
+	for _, c := range failure.Causes() {
+		for _, l := range c.Lines {
 			lines = append(lines, Line{l.File, l.Line, l.Role})
 		}
 	}

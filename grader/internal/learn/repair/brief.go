@@ -44,7 +44,14 @@ func Summarize(t *grader.TestResult, functions []string) Brief {
 	if missing := b.Details.Opening.Missing; !missing.IsZero() && f.Cause.What == b.Sentence {
 		b.Sentence = i18n.Sprintf("%v %v", "%v%v", b.Sentence, missing)
 	}
-	b.Lines = linesIn(b.Details.Opening.Code, functions)
+	code := b.Details.Opening.Code
+	for _, other := range b.Details.Opening.Also {
+		code = slices.Concat(code, other.Code)
+	}
+	if len(f.Also) > 0 {
+		b.Sentence = view.DescribeCauses(f)
+	}
+	b.Lines = linesIn(code, functions)
 	return b
 }
 
@@ -56,7 +63,7 @@ func ruleOf(t *grader.TestResult) i18n.Text {
 		return i18n.New("The server has a data race", "服务器存在数据竞争")
 	case IsScript(t):
 		return i18n.Sprintf("The server breaks this rule: %v", "服务器违反了这条规则：%v", t.Title)
-	case mistake.ID != "" && (f.Cause.IsProven() || f.Cause.Kind == grader.CauseHarmless):
+	case mistake.ID != "" && (view.HasProvenCause(f) || f.Cause.Kind == grader.CauseHarmless):
 		return mistake.Title
 	}
 	return i18n.Sprintf("The server fails the test %s/%s: %v", "服务器没有通过测试 %s/%s：%v", t.Part, t.Name, t.Title)
