@@ -203,7 +203,7 @@ func (n *tally) print(of string) {
 // "file:line" if it does, and otherwise "elsewhere" or "no line". For a failure that lineStats doesn't cover, such as
 // a panic, it returns "" without running the diagnosis.
 func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed *grader.TestResult) string {
-	if f.base == nil || f.onReference || f.lab == "kvraft" || failed == nil || failed.Failure == nil {
+	if f.base == nil || f.pair != nil || f.onReference || f.lab == "kvraft" || failed == nil || failed.Failure == nil {
 		return ""
 	}
 	if kind := failed.Failure.Kind; kind != check.Safety && kind != check.Liveness {

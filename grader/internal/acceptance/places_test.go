@@ -22,11 +22,11 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// judgePlaces checks all places and omissions of an explained test, and returns them as in verdicts.Row.Mark. The
-// test may be nil.
-func judgePlaces(t *testing.T, p *grader.Program, found *grader.TestResult) string {
+// judgePlaces checks all places and omissions of an explained test, and returns them as in verdicts.Row.Mark and
+// verdicts.Row.Also. The test may be nil.
+func judgePlaces(t *testing.T, p *grader.Program, found *grader.TestResult) (mark, also string) {
 	if found == nil {
-		return ""
+		return "", ""
 	}
 	c := newPlaceChecker(t, p, found)
 
@@ -63,7 +63,15 @@ func judgePlaces(t *testing.T, p *grader.Program, found *grader.TestResult) stri
 		if f.KeyHistory != nil {
 			judgePlace(run, f.KeyHistory.Place)
 		}
-		return strings.Join(marks, ", ")
+		mark = strings.Join(marks, ", ")
+
+		var further []string
+		for _, cause := range f.Also {
+			marks = nil
+			judgeCause(run, &cause)
+			further = append(further, strings.TrimSpace(cause.Rule+" "+strings.Join(marks, ", ")))
+		}
+		return mark, strings.Join(further, "; ")
 	}
 	for _, run := range found.Runs {
 		for _, v := range run.Harmless {
@@ -73,7 +81,7 @@ func judgePlaces(t *testing.T, p *grader.Program, found *grader.TestResult) stri
 			judgeCause(&run, &cause)
 		}
 	}
-	return strings.Join(marks, ", ")
+	return strings.Join(marks, ", "), ""
 }
 
 // A placeChecker repeats the runs of one test, to confirm that each marked statement did what its verb says.

@@ -31,6 +31,8 @@ type fixture struct {
 	expectedProperties []check.Property
 	// base is the program without the bug. If it is nil, the source line in the bug's report isn't checked.
 	base source
+	// pair is set if the program has a second bug. `bug` is then the one that fails the test, and `base` has the other.
+	pair *pair
 
 	// missingParts lists the parts of the lab that an unfinished program doesn't implement. The program must pass all
 	// parts before the first missing one.
@@ -119,7 +121,7 @@ func fixtures(t *testing.T) []fixture {
 			list = append(list, f)
 		}
 	}
-	return list
+	return append(list, pairedBugs(t, list)...)
 }
 
 func correctPrograms(t *testing.T) []fixture {
@@ -329,13 +331,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 			if strings.HasPrefix(b.Edits[0].File, "src/shardkv1/") {
 				base = correctShards2025
 			}
-			files := func(t *testing.T) fs.FS {
-				files, err := b.Apply(base(t))
-				if err != nil {
-					t.Fatal(err)
-				}
-				return files
-			}
+			files := base.withBug(b)
 
 			expected := b.Properties
 			if strings.HasPrefix(set.dir, "ruler/") {

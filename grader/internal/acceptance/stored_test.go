@@ -48,6 +48,8 @@ func storedCases() []storedCase {
 		{name: "safety-vote", files: folder("example-bug"), tests: "election/initial|persistence/two_candidates", thorough: true},
 		{name: "safety-commit", row: "bugs/commits-old-term"},
 		{name: "safety-several-tests", row: "bugs/commit-quorum-too-small", tests: "agreement/(basic|old_leader|half)"},
+		{name: "safety-two-mistakes", row: "pairs/old-append-reply-counted+deposed-leader-finishes-rounds",
+			tests: "election/initial"},
 		{name: "stall-commit", row: "bugs/leader-commit-ignored", tests: "election/initial"},
 		{name: "stall-election", row: "bugs/candidate-gives-up"},
 		{name: "stall-same-request", row: "bugs/lost-entries-not-sent-again", tests: "agreement/basic"},

@@ -51,6 +51,7 @@ func TestVerdicts(t *testing.T) {
 	lines := newLineStats(t)
 	programs := selectPrograms(t, fixtures(t), true)
 	onlySample := !tier.All() && !*update && *bugsFlag == "" && *testsFlag == ""
+	screens := newScreenStats(t, onlySample)
 	subset := newSelection(t, *testsFlag, onlySample)
 	if subset != nil {
 		programs = subset.programs(programs, table)
@@ -100,13 +101,17 @@ func TestVerdicts(t *testing.T) {
 				if exact && !*searchFlag {
 					found = repeatRowRun(t, p, table.Row(f.name))
 				}
-				if found == nil {
+				if found == nil && f.pair != nil {
+					found = f.pair.search(t, p, table)
+				} else if found == nil {
 					found = f.search(t, p)
 				}
 				f.checkUnwritten(t, found)
 				got = f.judgeBug(t, p, found)
 				got.Line, got.Rule = f.judgeCause(t, p, found, lines)
-				got.Mark = judgePlaces(t, p, found)
+				got.Mark, got.Also = judgePlaces(t, p, found)
+				f.checkPair(t, found)
+				screens.add(t, f, found)
 				f.checkWrongStep(t, found)
 				shrinks.add(t, p, found)
 			}
@@ -397,7 +402,7 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 	if cause == nil {
 		return line, ""
 	}
-	checkCauses(t, p, found, evident, cause)
+	checkCauses(t, p, found, append(found.Failure.Causes(), evident)...)
 	return line, cause.Rule
 }
 

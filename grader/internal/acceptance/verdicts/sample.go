@@ -8,9 +8,10 @@ import (
 
 // Sample picks a small, representative subset of the rows, in their original order. Each row is the expected verdict
 // for a program with a deliberate bug. The subset covers every test, property, diagnosis rule and folder of bugs that
-// occurs in the input. labOf returns a program's lab, to distinguish tests that have the same name in different labs.
+// occurs in the input, and a report with several mistakes. labOf returns a program's lab, to distinguish tests that have
+// the same name in different labs.
 func Sample(rows []Row, labOf func(program string) string) []Row {
-	// A trait is something that the sample must cover. A row has up to four: its test, property, rule and folder.
+	// A trait is something that the sample must cover. Most rows have four: a test, property, rule and folder.
 	type trait struct{ kind, value string }
 	const kinds = 4
 	traits := func(r Row) (list []trait) {
@@ -20,6 +21,9 @@ func Sample(rows []Row, labOf func(program string) string) []Row {
 		}
 		if r.Rule != "" {
 			list = append(list, trait{"rule", r.Rule})
+		}
+		if r.Also != "" {
+			list = append(list, trait{"several mistakes", ""})
 		}
 		return append(list, trait{"set", path.Dir(r.Program)})
 	}

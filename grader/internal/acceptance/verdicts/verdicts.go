@@ -42,6 +42,9 @@ type Row struct {
 	// Mark lists the places with their verbs, as in "raft/raft.go:42 assigns", and the omissions, as in "readPersist
 	// omits rf.log". It is "" if the report has neither. A place need not be near the planted bug.
 	Mark string
+	// Also lists the further mistakes in the report, each with its rule and its mark, as in "old-reply raft/raft.go:42
+	// assigns". It is "" if the report has none.
+	Also string
 	// Reason is a handwritten justification for an exception, such as a bug that no test finds.
 	Reason string
 }
@@ -57,6 +60,9 @@ func (r Row) String() string {
 	}
 	if r.Mark != "" {
 		line += " ▶ " + r.Mark
+	}
+	if r.Also != "" {
+		line += " ⊕ " + r.Also
 	}
 	if r.Reason != "" {
 		line += "  # " + r.Reason
@@ -91,6 +97,7 @@ func Parse(text string) (*Table, error) {
 	t := &Table{rows: make(map[string]Row)}
 	for i, line := range strings.Split(text, "\n") {
 		row, reason, _ := strings.Cut(line, "#")
+		row, also, _ := strings.Cut(row, "⊕")
 		row, mark, _ := strings.Cut(row, "▶")
 		row, cause, _ := strings.Cut(row, "@")
 		named, rule, _ := strings.Cut(cause, "(")
@@ -116,6 +123,7 @@ func Parse(text string) (*Table, error) {
 			Line:   strings.TrimSpace(named),
 			Rule:   strings.TrimSuffix(strings.TrimSpace(rule), ")"),
 			Mark:   strings.TrimSpace(mark),
+			Also:   strings.TrimSpace(also),
 			Reason: strings.TrimSpace(reason),
 		}
 	}

@@ -21,6 +21,8 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 			"p fails a/b 1 Recovery @ (not-applied)"},
 		{"a place", "p fails a/b 1 Memory", "p fails a/b 1 Memory @ (one-replica) ▶ a.go:7 sends", Fails,
 			"p fails a/b 1 Memory @ (one-replica) ▶ a.go:7 sends"},
+		{"a further mistake", "p fails a/b 1 Memory", "p fails a/b 1 Memory @ (one-replica) ⊕ old-reply a.go:9 assigns", Fails,
+			"p fails a/b 1 Memory @ (one-replica) ⊕ old-reply a.go:9 assigns"},
 		{"a lost bug", "p fails a/b 1 Memory", "p missed", Fails, ""},
 		{"a bug that becomes advice", "p fails a/b 1 Memory", "p advice a/b 1 Memory", Fails, ""},
 		{"an edit without a reason", "p missed", "p missed", Fails, ""},
