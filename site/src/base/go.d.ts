@@ -104,6 +104,12 @@ export interface Activity {
   waits?: Wait[];
 }
 
+export interface StepID {
+  record: number;
+  nth?: number;
+  inService?: boolean;
+}
+
 export interface KeyHistoryLine {
   file: string;
   line: number;
@@ -121,6 +127,7 @@ export interface KeyHistoryRow {
   server: number;
   who: Text;
   what: Text;
+  step?: StepID;
   mark?: Text;
   details?: Text[];
   lines?: KeyHistoryLine[];
@@ -150,6 +157,7 @@ export interface KeyHistory {
 export interface StateRow {
   field: string;
   values: string[];
+  names?: Record<string, string>;
   changed?: number;
   relevant?: boolean;
 }
@@ -209,6 +217,7 @@ export interface Cause {
   title: Text;
   time: number;
   server: number;
+  step?: StepID;
   what?: Text;
   place?: Place;
   omission?: Omission;
@@ -253,6 +262,7 @@ export interface StoredFailure {
   stuckOperation?: number;
   stuckSince?: number;
   cause?: Cause;
+  also?: Cause[];
   steps?: TimelineEvent[];
   conclusion?: Text;
   hints?: Text[];
@@ -283,6 +293,13 @@ export interface Quote {
   sends?: Text;
 }
 
+export interface ListedMistake {
+  cause: Cause;
+  missing?: Text;
+  code?: Quote[];
+  line?: OpeningLine;
+}
+
 export interface Opening {
   message: Text;
   notes?: Text[];
@@ -295,6 +312,7 @@ export interface Opening {
   observation?: Text;
   code?: Quote[];
   line?: OpeningLine;
+  also?: ListedMistake[];
   property?: Text;
 }
 
