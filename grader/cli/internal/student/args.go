@@ -226,14 +226,29 @@ func (c *Commands) suggest(lab *grader.Lab, word string) string {
 		}
 	}
 
+	if t := testMeantBy(lab, word); t != nil {
+		return c.DidYouMean("--run " + shell.Quote(t.Part.Name+"/"+t.Name))
+	}
+	return ""
+}
+
+// testMeantBy returns the test that a word names without its part, with a typo, or with the wrong part. It returns nil
+// if there is none.
+func testMeantBy(lab *grader.Lab, word string) *script.Test {
+	part, name, _ := strings.Cut(word, "/")
+	var inOtherPart *script.Test
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
 			if strings.EqualFold(word, t.Name) || session.IsTypo(word, p.Name+"/"+t.Name) {
-				return c.DidYouMean("--run " + shell.Quote(p.Name+"/"+t.Name))
+				return t
+			}
+			// Without a part's name, the word may as well be a missing folder, such as labs/basic.
+			if inOtherPart == nil && strings.EqualFold(name, t.Name) && partNamed(lab, part) != nil {
+				inOtherPart = t
 			}
 		}
 	}
-	return ""
+	return inOtherPart
 }
 
 // compileRunPattern compiles the value of --run, and returns nil for "". The value is a case-insensitive regular

@@ -43,7 +43,12 @@ func TestOnlyAMatchingPatternIsSuggested(t *testing.T) {
 	}
 
 	c := &Commands{Session: new(session.Session)}
-	for word, want := range map[string]string{"TestInitial": c.DidYouMean("--run TestInitial"), "TestNope": ""} {
+	for word, want := range map[string]string{
+		"TestInitial":                    c.DidYouMean("--run TestInitial"),
+		"TestNope":                       "",
+		"persistence/figure8_unreliable": c.DidYouMean("--run partition/figure8_unreliable"),
+		"labs/basic":                     "",
+	} {
 		if got := c.suggest(lab, word); got != want {
 			t.Errorf("%s: got %q, want %q", word, got, want)
 		}
