@@ -38,6 +38,21 @@ func (t *Trace) States() (list []State) {
 	return list
 }
 
+// StatesOfStep returns the states that a server got in the step that begins with the given simulator event.
+func (t *Trace) StatesOfStep(server, record int) (list []State) {
+	from := t.PositionAtOrAfter(record)
+	for _, v := range slices.Backward(t.Versions(server, stateIndex, t.StepEnd(from))) {
+		if v.At < from {
+			break
+		}
+		s := t.states[v.Element(0)]
+		s.At, s.Printed = v.At, v.Printed
+		list = append(list, s)
+	}
+	slices.Reverse(list)
+	return list
+}
+
 // Stores reports whether the statement may modify a data structure: it assigns to something other than a plain
 // identifier, or calls Decode, delete or clear.
 func (s *Statement) Stores() bool {

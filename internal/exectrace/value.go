@@ -88,6 +88,16 @@ func (p Path) Last() Step {
 	return p[len(p)-1]
 }
 
+// Fields returns the names of the fields in the path, without its indexes and keys.
+func (p Path) Fields() (names []string) {
+	for _, s := range p {
+		if s.Kind == Field {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
 // LastField returns the name of the last field in the path, or "".
 func (p Path) LastField() string {
 	for _, s := range slices.Backward(p) {

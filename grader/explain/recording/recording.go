@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/internal/activity"
@@ -44,6 +45,9 @@ type Recording struct {
 
 	// nodeTrace repeats the run and returns the execution trace of one node. It is nil until Trace succeeds.
 	nodeTrace func(node int, until sim.Time) *exectrace.Trace
+
+	// serviceTrace repeats the run once, for a service's states. It is nil for a test of Raft, and until Trace succeeds.
+	serviceTrace func() *exectrace.Trace
 
 	messages []sentMessage
 	decoder  *timeline.Messages
@@ -276,7 +280,13 @@ func (r *Recording) Trace(ctx context.Context, layer tracer.Layer) {
 	defer t.Close()
 
 	r.execTrace = t.Repeat(ctx, r.test, &r.Outcome.Run, tracer.Extent{Until: sim.Never, Limit: tracer.WholeRunCost})
-	r.nodeTrace = func(node int, until sim.Time) *exectrace.Trace { return r.traceNode(ctx, layer, node, until) }
+	r.nodeTrace = func(node int, until sim.Time) *exectrace.Trace {
+		return r.traceAgain(ctx, layer, tracer.Extent{Until: until, Only: []int{node}, Stacks: true})
+	}
+	if r.test.Clients > 0 {
+		whole := tracer.Extent{Until: sim.Never}
+		r.serviceTrace = sync.OnceValue(func() *exectrace.Trace { return r.traceAgain(ctx, tracer.Service, whole) })
+	}
 	for i := range r.Steps {
 		r.addLines(i)
 	}
@@ -300,7 +310,8 @@ func (r *Recording) addLines(i int) {
 // the same. The most recent statement comes first. Change.Before and Change.After are left empty. Trace must be
 // called first.
 func (r *Recording) Assignments(i int, field string) []Change {
-	return r.findWrites(i, field, func(s *exectrace.Statement) bool { return s.SetsOwn(exectrace.Variable(field)) })
+	list := r.findWrites(i, field, func(s *exectrace.Statement) bool { return s.SetsOwn(exectrace.Variable(field)) })
+	return r.addInnerWrites(list, &r.Steps[i], field)
 }
 
 // findWrites returns one Change for each distinct statement in step i that writes the given field, most recent first.
@@ -410,13 +421,13 @@ func (r *Recording) Activity(node int, from, to sim.Time) (a *grader.Activity, e
 	return a, to
 }
 
-// traceNode repeats the run and returns the execution trace of one node, or nil if that fails.
-func (r *Recording) traceNode(ctx context.Context, layer tracer.Layer, node int, until sim.Time) *exectrace.Trace {
+// traceAgain repeats the run and returns another execution trace, or nil if that fails.
+func (r *Recording) traceAgain(ctx context.Context, layer tracer.Layer, extent tracer.Extent) *exectrace.Trace {
 	t, err := tracer.New(ctx, r.program, layer)
 	if err != nil {
 		return nil
 	}
 	defer t.Close()
-	extent := tracer.Extent{Until: until, Limit: tracer.WholeRunCost, Only: []int{node}, Stacks: true}
+	extent.Limit = tracer.WholeRunCost
 	return t.Repeat(ctx, r.test, &r.Outcome.Run, extent)
 }

@@ -38,6 +38,11 @@ func (r *Recording) TraceStep(i int) StepTrace {
 
 	var writes []tracedWrite
 	for _, c := range step.Changes {
+		if hasParts := strings.ContainsAny(c.Before, "[{"); hasParts && c.Code == "" {
+			if inner := r.addInnerWrites(nil, step, c.Field); inner != nil {
+				c.Code, c.Source = inner[0].Code, inner[0].Source
+			}
+		}
 		writes = append(writes, r.writesOf(step, c)...)
 	}
 

@@ -193,6 +193,13 @@ func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
 	}
 }
 
+// This service writes to its shards only after s := &kv.shards[i].
+func TestWhenFindsAWriteThroughAPointer(t *testing.T) {
+	t.Parallel()
+	_, do := openDebugger(t, "designs/shardkv-one-plan", "shardkv", "shards", "second_group")
+	checkText(t, do("when S3.shards"), `shards: .* s.Cells = nil Earlier assignments .* s.Cells\[r.Key\] = `)
+}
+
 // The debugger's command "when" must also find an assignment that leaves the value unchanged. This leader overwrites a
 // nextIndex of 0 with 0.
 func TestWhenFindsAnEqualAssignment(t *testing.T) {
