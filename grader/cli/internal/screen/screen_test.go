@@ -16,31 +16,21 @@ func TestFrameAlwaysFits(t *testing.T) {
 		}
 		return s
 	}
-	// After this replacement, a row's length in bytes equals its width in columns.
-	asColumns := strings.NewReplacer("任", "xx", "\x1b[7m", "")
 
 	s := &Screen{out: io.Discard}
-	for i := range 100 {
-		s.resize(2+r.IntN(40), 1+r.IntN(20))
+	for range 100 {
+		s.resize(size{2 + r.IntN(40), 1 + r.IntN(20)})
 		s.Show(Page{Head: text("a", "任"), Body: text("abc", "任", "\t", "\n", "\x1b[7m")}, ScrollTarget(r.IntN(3)))
 		io.WriteString(s, text("status", "任", "\r"))
 		s.readKeys(strings.NewReader(text("j", "k", " ", "G", "\x1b[5~", "\x1b", "\xff")), nil)
-
-		if len(s.drawn) != s.rows {
-			t.Fatalf("round %d: %d rows in a terminal with %d", i, len(s.drawn), s.rows)
-		}
-		for _, row := range s.drawn {
-			if len(asColumns.Replace(row)) > s.columns || strings.ContainsAny(row, "\r\n\t") {
-				t.Fatalf("round %d: %q doesn't fit into %d columns", i, row, s.columns)
-			}
-		}
+		checkFits(t, s)
 	}
 }
 
 func TestScrolling(t *testing.T) {
 	// Each case maps the typed keys to the numbers of the two lines that are then visible.
 	for keys, want := range map[string]string{"": "12", "k": "12", "\x1b[B": "23", " ": "34", "G\x1bOA": "56", "jqj": "23"} {
-		s := &Screen{out: io.Discard, columns: 10, rows: 5}
+		s := &Screen{out: io.Discard, size: size{10, 5}}
 		s.Show(Page{Body: "1\n2\n3\n4\n5\n6\n7\n"}, Start)
 		s.readKeys(strings.NewReader(keys), nil)
 		if got := s.drawn[1] + s.drawn[2]; got != want {
@@ -50,7 +40,7 @@ func TestScrolling(t *testing.T) {
 }
 
 func TestAPageFromTheEndStaysThereUntilTheUserScrolls(t *testing.T) {
-	s := &Screen{out: io.Discard, columns: 10, rows: 5}
+	s := &Screen{out: io.Discard, size: size{10, 5}}
 	check := func(when, want string) {
 		t.Helper()
 		if got := s.drawn[1] + s.drawn[2]; got != want {
@@ -68,7 +58,7 @@ func TestAPageFromTheEndStaysThereUntilTheUserScrolls(t *testing.T) {
 
 // A progress display erases its earlier lines, and doesn't know that it shares the terminal.
 func TestAStatusKeepsOnlyItsTextAndColors(t *testing.T) {
-	s := &Screen{out: io.Discard, columns: 40, rows: 5}
+	s := &Screen{out: io.Discard, size: size{40, 5}}
 	io.WriteString(s, "\x1b[?7l\x1b[31mFAILED\x1b[m\n\x1b[?7h")
 	io.WriteString(s, "\x1b[1A\r\x1b[J")
 	if want := "\x1b[31mFAILED\x1b[m"; s.status != want {

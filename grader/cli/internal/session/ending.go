@@ -13,7 +13,7 @@ import (
 // FinalReport returns the Report with which a command ends. It sets the fields of e that depend on the session.
 func (c *Session) FinalReport(o report.Options, e report.Ending) *report.Report {
 	w := c.HumanOutput()
-	e.Out, e.Command, e.Rows = &c.ending, c.CommandLine(), terminalHeight(w)
+	e.Out, e.Command, e.Rows = &c.ending, c.CommandLine(), TerminalHeight(w)
 	o.Ending = &e
 	return report.New(w, c.WithStyle(w, o))
 }

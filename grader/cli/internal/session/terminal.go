@@ -20,6 +20,12 @@ func IsTerminal(w io.Writer) bool {
 	return isatty.IsTerminal(f.Fd()) || isatty.IsCygwinTerminal(f.Fd())
 }
 
+// IsCI reports whether grade runs on a CI system. Nearly all of them set the variable CI.
+func IsCI() bool {
+	ci := os.Getenv("CI")
+	return ci != "" && ci != "false" && ci != "0"
+}
+
 // usesColor reports whether to write colors to w. See https://no-color.org.
 func (c *Session) usesColor(w io.Writer) bool {
 	switch c.color {
@@ -44,8 +50,8 @@ func TerminalWidth(w io.Writer) int {
 	return columns
 }
 
-// terminalHeight returns the number of rows of w, or 0 if w is no terminal of a known size.
-func terminalHeight(w io.Writer) (rows int) {
+// TerminalHeight returns the number of rows of w, or 0 if w is no terminal of a known size.
+func TerminalHeight(w io.Writer) (rows int) {
 	if f, ok := w.(*os.File); ok && IsTerminal(w) {
 		_, rows, _ = term.GetSize(int(f.Fd()))
 	}

@@ -162,7 +162,7 @@ func (c *Commands) startCase(
 		}
 	}
 	if f.prints.enabled {
-		return c.showCaseLog(f.prints.stdout, k)
+		return c.showCaseLog(ctx, &f.prints, k)
 	}
 	// JSON output is not interactive, so skip the questions.
 	if c.JSON {

@@ -4,8 +4,6 @@ package student
 
 import (
 	"context"
-	"fmt"
-	"io"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
@@ -17,19 +15,21 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// showCaseLog writes the log of the run that the case's questions are about.
-func (c *Commands) showCaseLog(w io.Writer, k *clinic.Case) error {
-	log, err := casestudy.LoadLog(k)
-	if err == nil {
-		err = c.Report(w, report.Options{}).Log(log)
-	}
-	if err != nil {
-		return session.NoVerdict(err)
-	}
-	return nil
+// showCaseLog shows the log of the run that the case's questions are about.
+func (c *Commands) showCaseLog(ctx context.Context, f *printsFlag, k *clinic.Case) error {
+	return c.showLog(ctx, f, func(context.Context) (*recording.Log, error) { return casestudy.LoadLog(k) })
 }
 
-// showRepairLog writes the log or the output of a run of t on the learner's code, which is in `file`. It chooses the
+// printCaseLog prints that log between the questions.
+func (c *Commands) printCaseLog(k *clinic.Case) error {
+	log, err := casestudy.LoadLog(k)
+	if err == nil {
+		err = c.Report(c.Stdout, report.Options{}).Log(log)
+	}
+	return session.NoVerdict(err)
+}
+
+// showRepairLog shows the log or the output of a run of t on the learner's code, which is in `file`. It chooses the
 // run that t.Failure describes, or else the first one.
 func (c *Commands) showRepairLog(
 	ctx context.Context, f *printsFlag, p *grader.Program, t *grader.TestResult, file string,
@@ -45,15 +45,11 @@ func (c *Commands) showRepairLog(
 	if !f.forcesLog && !session.IsTerminal(f.stdout) {
 		return c.copyOutput(ctx, f.stdout, p, t, run)
 	}
-
-	log, err := recording.NewLog(ctx, p, t, run, recording.LogOptions{})
-	if err == nil {
-		repair.KeepLinesOf(log, file, file)
-		fmt.Fprintln(c.Stderr)
-		err = c.Report(f.stdout, report.Options{}).Log(log)
-	}
-	if err != nil {
-		return session.NoVerdict(err)
-	}
-	return nil
+	return c.showLog(ctx, f, func(ctx context.Context) (*recording.Log, error) {
+		log, err := recording.NewLog(ctx, p, t, run, recording.LogOptions{})
+		if err == nil {
+			repair.KeepLinesOf(log, file, file)
+		}
+		return log, err
+	})
 }

@@ -129,7 +129,7 @@ func (c *Commands) promptInCase(k *clinic.Case, input *bufio.Scanner, question, 
 		if answer != "log" {
 			return answer, nil
 		}
-		if err := c.showCaseLog(c.Stdout, k); err != nil {
+		if err := c.printCaseLog(k); err != nil {
 			return "", err
 		}
 		fmt.Fprintln(c.Stdout)

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"time"
@@ -21,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/debug"
+	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -245,8 +245,8 @@ func (e *editorSession) printInstructions(s *debug.Session) {
 	c := e.c
 	if f := s.Sandbox.Failure; f != nil {
 		c.say("%s/%s: %v\n\n", "%s/%s：%v\n\n", e.run.Part, e.run.Test, f.Message)
-		if w := f.Cause; w != nil && !w.What.IsZero() {
-			c.say("%v: %v\n\n", "%v：%v\n\n", w.Title, w.What)
+		if text := view.DescribeCauses(f); !text.IsZero() {
+			c.say("%v\n\n", "%v\n\n", text)
 		}
 	}
 	e.printStops(s.Stops)
@@ -320,7 +320,7 @@ func (c *Commands) printEndOfRun(out *grader.Outcome) {
 // checkNativeAllowed returns an error on a CI system, unless the user passed --trust-native. Native code runs without
 // a sandbox, and CI systems often run other people's code. The command's name is used only in the error message.
 func checkNativeAllowed(command string, trust bool) error {
-	if ci := os.Getenv("CI"); ci == "" || ci == "false" || ci == "0" || trust {
+	if !session.IsCI() || trust {
 		return nil
 	}
 	return i18n.Errorf("%s runs code without a sandbox, and this is a CI system (CI is set). If you trust the code, add --trust-native",

@@ -1,7 +1,7 @@
 package student
 
-// This file implements --prints. A terminal gets the log of a whole run, and so does a pipe with --prints=log. Any other
-// pipe gets exactly what the servers and clients print, for the student's own tools.
+// This file implements --prints. A terminal gets the log of a whole run in a pager (logpager.go), and a pipe gets exactly
+// what the servers and clients print, for the student's own tools. --prints=log prints the log in both cases.
 
 import (
 	"bufio"
@@ -30,6 +30,8 @@ type printsFlag struct {
 	enabled   bool
 	forcesLog bool      // the value is "log"
 	stdout    io.Writer // the real standard output; set by reserveStdout
+
+	avoidsPager bool // the command must go on without a key, as grade watch does after a save
 }
 
 func (c *Commands) addPrintsFlag(cmd *cobra.Command, f *printsFlag) {
@@ -79,7 +81,7 @@ func (g *grading) logOptions(show report.Options) recording.LogOptions {
 	return recording.LogOptions{Verbose: show.Verbose, HideLines: g.hidesLines()}
 }
 
-// showOutput writes the log or the output of the run that runToInspect chooses.
+// showOutput shows the log or the output of the run that runToInspect chooses.
 func (c *Commands) showOutput(
 	ctx context.Context, f *printsFlag, p *grader.Program, res *grader.Result, o recording.LogOptions,
 ) error {
@@ -90,18 +92,9 @@ func (c *Commands) showOutput(
 	if !f.forcesLog && !session.IsTerminal(f.stdout) {
 		return c.copyOutput(ctx, f.stdout, p, t, run)
 	}
-
-	// The student has asked for the log, so nothing may push its end off the screen, or write over a pager.
-	c.WriteEnding()
-	fmt.Fprintln(c.Stderr)
-	log, err := recording.NewLog(ctx, p, t, run, o)
-	if err == nil {
-		err = c.Report(f.stdout, report.Options{}).Log(log)
-	}
-	if err != nil {
-		return session.NoVerdict(err)
-	}
-	return nil
+	return c.showLog(ctx, f, func(ctx context.Context) (*recording.Log, error) {
+		return recording.NewLog(ctx, p, t, run, o)
+	})
 }
 
 // copyOutput writes what the servers and clients print in a run, unchanged.

@@ -42,7 +42,10 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
   h  show the next hint            b  open the failing run in the browser
   d  show or hide the details      n  go to the next part or step, after a pass
   l  show or hide the run's log    p  go back one step
-  q  quit`,
+  q  quit
+
+In the log, / searches, n and N go to the next and the previous match, and m and M to the
+next and the previous mark.`,
 			`为文件夹评分，之后每当代码有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
 进行的评分。
 
@@ -55,7 +58,9 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
   h  显示下一条提示                b  在浏览器中打开失败的运行
   d  显示或隐藏细节                n  通过之后，进入下一部分或下一步
   l  显示或隐藏这次运行的日志      p  返回上一步
-  q  退出`),
+  q  退出
+
+在日志里，按 / 搜索，按 n 和 N 跳到下一处和上一处匹配，按 m 和 M 跳到下一处和上一处标记。`),
 		Example: c.Tr(`  grade watch                   watch the current folder
   grade watch election          run only one part
   grade watch --until-pass 3A   stop when everything passes`,
@@ -85,6 +90,7 @@ func (c *Commands) watch(cmd *cobra.Command, selected *selectFlags, args []strin
 	if err := c.reserveStdout(&f.prints); err != nil {
 		return err
 	}
+	f.prints.avoidsPager = true
 	g := selected.grading()
 	if err := c.readSelection(g, selected.course, args); err != nil {
 		return err

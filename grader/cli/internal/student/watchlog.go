@@ -4,14 +4,12 @@ package student
 
 import (
 	"context"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/screen"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/recording"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
-	"github.com/raftlab/raftlab/grader/report"
 )
 
 func (c *Commands) logKey() string { return c.Tr("l log", "l 日志") }
@@ -53,9 +51,7 @@ func (s *watchSession) toggleLog(ctx context.Context) error {
 	defer cancel()
 	s.cancelLog.Store(&cancel)
 
-	// A long run takes several seconds.
-	c := s.c
-	s.screen.Show(screen.Page{Head: c.Tr("Preparing the log", "正在生成日志"), Keys: c.Tr("q quit", "q 退出")}, screen.Start)
+	s.screen.Show(s.c.preparingLogPage(), screen.Start)
 	var err error
 	s.log, err = s.logPage(ctx, t, run)
 	s.redraw(screen.Start)
@@ -84,18 +80,10 @@ func (s *watchSession) logPage(ctx context.Context, t *grader.TestResult, run *g
 	if err != nil {
 		return nil, err
 	}
-	var rows strings.Builder
-	if err := report.New(&rows, s.options()).Log(log); err != nil {
+	page, err := s.c.logPage(log, s.options())
+	if err != nil {
 		return nil, err
 	}
-
-	c := s.c
-	head, body, _ := strings.Cut(rows.String(), "\n") // the heading stays on the screen
-	return &screen.Page{
-		Head: head, Body: body, Keys: c.Tr("l back   g start   G end   q quit", "l 返回   g 开头   G 末尾   q 退出"),
-		More: c.Tr("Space more", "空格 更多"),
-
-		FromEnd: run.Status == grader.Failed, // the log ends with the failure
-		Earlier: c.Tr("k scroll up", "k 向上滚动"),
-	}, nil
+	page.Keys = s.c.Tr("l back   ", "l 返回   ") + page.Keys
+	return page, nil
 }
