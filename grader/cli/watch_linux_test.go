@@ -1,6 +1,6 @@
 package cli
 
-// This file tests the full-screen display of grade watch through a pseudo-terminal.
+// This file tests the full-screen display of grade watch and --prints through a pseudo-terminal.
 
 import (
 	"errors"
@@ -51,7 +51,7 @@ func startInTerminal(t *testing.T, args ...string) *terminal {
 	cmd.Stdin = tty
 	cmd.Stdout = tty
 	cmd.Stderr = tty
-	cmd.Env = append(os.Environ(), "TERM=xterm", "BROWSER=true", "LC_ALL=en_US.UTF-8")
+	cmd.Env = append(os.Environ(), "TERM=xterm", "BROWSER=true", "CI=", "LC_ALL=en_US.UTF-8")
 	check(cmd.Start())
 	t.Cleanup(func() { cmd.Wait(); user.Close() })
 	return &terminal{t: t, cmd: cmd, user: user}
@@ -116,12 +116,13 @@ func TestWatchKeysForFailure(t *testing.T) {
 	}
 
 	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
-	term.awaitGrading("FAILED  tests: 1/2", "failed:", "assigns rf.votedFor", "Run it:", "1.54 of")
+	term.awaitGrading("FAILED  tests: 1/2", "failed:", "assigns rf.votedFor", "Next:", "1.54 of")
 	term.press(strings.Repeat("k", 60), "Failed check: Election Safety") // scroll up to the heading
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
 	term.press("l", "Log of persistence/one_vote, seed 2")
-	term.press("g", "Space more")
+	term.await("Mark 1/")
+	term.press("/votedFor\rn", "Match ")
 	term.press("l", "FAILED  tests: 1/2")
 
 	write(t, filepath.Join(dir, "raft", "new_test.go"), "package raft\n")
@@ -139,6 +140,21 @@ func TestWatchKeepsTheMarkedLineOnASmallScreen(t *testing.T) {
 	term.await("tests: 0/1") // a new size draws all rows again
 	term.await("▶")
 	term.press("q", "\x1b[?1049l")
+}
+
+func TestPrintsOpensAPagerAndLeavesTheReport(t *testing.T) {
+	t.Parallel()
+	for _, quit := range []string{"q", "/x\x03"} {
+		term := startInTerminal(t, "persistence/one_vote", "../testdata/example-bug", "--prints")
+		term.await("Mark 1/")
+		term.press("m", "Mark 2/")
+		term.press(quit, "\x1b[?1049l")
+		term.await("assigns rf.votedFor")
+		term.await("FAILED")
+		if term.cmd.Wait(); term.cmd.ProcessState.ExitCode() != 1 {
+			t.Errorf("after %q: got %v, want the exit code of a failed test", quit, term.cmd.ProcessState)
+		}
+	}
 }
 
 func TestWatchShowsProgress(t *testing.T) {

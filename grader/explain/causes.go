@@ -15,7 +15,7 @@ const maxSearchesAlone = 2
 // findCauses adds causes to the failures in res. `search` is FindCauses for the graded program.
 //
 // Only the first failure gets a full search, and the others share the rest of a budget. If the report then prefers one
-// of those, it is examined again on its own. That way, the report names the same cause as its command "More details",
+// of those, it is examined again on its own. That way, the report names the same cause as the command after "Next",
 // which runs that test alone.
 func findCauses(res *grader.Result, isService bool, search func(*grader.Result) error) error {
 	unexamined := map[*grader.Failure]bool{}

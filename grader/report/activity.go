@@ -45,24 +45,42 @@ func (r *Report) writeWaits(nodes []grader.Activity, servers int, withCode bool)
 // The command must work in sh, fish, PowerShell and cmd.exe. Double quotes are the only quoting that they share, and
 // they have no common way to continue a line, so the command is never wrapped.
 func (r *Report) debugCommand(t *grader.TestResult) string {
-	run := debugArguments(r.replayCommand(t))
-	if run == "" || t.Failure.Unfinished || t.Failure.Time == 0 {
+	if !r.canInspect(t) || isPastClientCause(t.Failure) {
 		return ""
 	}
+	run := debugArguments(r.replayCommand(t))
 	if query := suggestQuery(t.Failure); query != "" {
 		return `grade debug --do "` + query + `" ` + run
 	}
 	return "grade debug " + run
 }
 
+func hasClientCause(f *grader.Failure) bool {
+	return view.HasLines(f) && f.Servers > 0 && f.Cause.Server >= f.Servers
+}
+
+// isPastClientCause reports whether the cause is in a client, and the run went on after the wrong result, as it does if
+// the test checks the clients' history at its end. The debugger can show a client only by its paths up to the end of the
+// run, with their latest values. Those belong to other operations.
+func isPastClientCause(f *grader.Failure) bool {
+	return hasClientCause(f) && len(f.History) > 0 && f.History[view.LastOperation(f)].Return < f.Time
+}
+
 // logCommand returns the command that shows the whole run of a test's failure, or "" if a log wouldn't help or is
-// only a key away.
+// shown anyway.
 func (r *Report) logCommand(t *grader.TestResult) string {
-	hasLogKey := r.opts.Ending != nil && r.opts.Ending.HasLogKey
-	if hasLogKey || r.debugCommand(t) == "" {
+	switch {
+	case r.opts.ShowsLog:
 		return ""
+	case !r.canInspect(t):
+		return r.opts.LogCommand
 	}
 	return r.replayCommand(t) + " --prints"
+}
+
+// canInspect reports whether the log and the debugger can open t's failing run, and have anything to show.
+func (r *Report) canInspect(t *grader.TestResult) bool {
+	return debugArguments(r.replayCommand(t)) != "" && !t.Failure.Unfinished && t.Failure.Time != 0
 }
 
 // debugArguments turns the command that repeats a run into the arguments with which "grade debug" selects the run. It
@@ -95,8 +113,8 @@ func suggestQuery(f *grader.Failure) string {
 		return "paths " + name(f.Server)
 	case view.HasLines(f) && fieldPath.MatchString(c.Variable):
 		return "when " + name(c.Server) + "." + c.Variable
-	case view.HasLines(f) && f.Servers > 0 && c.Server >= f.Servers:
-		// The cause is in a client. The debugger stops only in servers, so the query must name the client.
+	case hasClientCause(f):
+		// The debugger stops only in servers, so the query must name the client.
 		return "paths " + name(c.Server)
 	case view.HasLines(f), len(f.History) > 0:
 		return "paths"

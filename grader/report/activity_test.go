@@ -9,8 +9,10 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // These tests cover the report of a run that stops making progress. Such a report shows paths (the statements that a
@@ -91,17 +93,17 @@ func TestAStallShowsBothSidesOnce(t *testing.T) {
 	}
 }
 
-// renderDetails returns the report that the command after "More details" prints.
+// renderDetails returns the report that the command after "Next" prints.
 func renderDetails(res *grader.Result) string {
 	return renderUnwrapped(report.Options{}, onlyFirstFailure(res))
 }
 
 func TestAReportSuggestsOneCommandAndTheLog(t *testing.T) {
-	logLine := regexp.MustCompile(`Whole log: grade .*? --prints `)
+	logLine := regexp.MustCompile(`Next \(log\): grade .*? --prints `)
 	for want, out := range map[string]string{
-		"More details: grade --run": renderUnwrapped(report.Options{}, withTests(1, 1)),
-		"Next: grade debug":         renderDetails(withTests(1, 2)),
-		"Next: grade debug --run":   renderDetails(withTests(0, 0)),
+		"Next (details): grade --run":        renderUnwrapped(report.Options{}, withTests(1, 1)),
+		"Next (debugger): grade debug":       renderDetails(withTests(1, 2)),
+		"Next (debugger): grade debug --run": renderDetails(withTests(0, 0)),
 	} {
 		if !strings.Contains(out, want) || strings.Count(logLine.ReplaceAllString(out, ""), "--seed ") != 1 {
 			t.Errorf("want only %q in:\n%s", want, out)
@@ -121,6 +123,17 @@ func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %s in:\n%s", want, out)
 		}
+	}
+}
+
+func TestTheDebuggerIsOfferedForAClientOnlyIfTheRunEndsWithItsOperation(t *testing.T) {
+	for runGoesOn, want := range map[sim.Time]string{0: `--do "paths C1"`, sim.Second: `!grade debug`} {
+		res := sampleResult()
+		f := report.FixFirst(res).Failure
+		f.Servers, f.Time = 3, 2*sim.Second+runGoesOn
+		f.Cause = &grader.Cause{Server: 4, Lines: []grader.CauseLine{{File: "kv/client.go", Line: 1}}}
+		f.History = []check.Operation{{Client: "C1", Call: sim.Second, Return: 2 * sim.Second}}
+		checkReport(t, renderDetails(res), want, `--prints`)
 	}
 }
 
@@ -175,7 +188,7 @@ func TestNextCommandAddsToTheReport(t *testing.T) {
 // The shells agree on double quotes around plain words, and on nothing else: PowerShell's echo prints one line for each
 // word, cmd.exe keeps single quotes, and each shell continues a line in its own way.
 func TestNextCommandWorksInEveryShell(t *testing.T) {
-	portable := regexp.MustCompile(`(?m)^  Next: grade debug --do "[\w. ]+" --run [\w/]+ --seed \d+ --seeds 1$`)
+	portable := regexp.MustCompile(`(?m)^  Next \(debugger\): grade debug --do "[\w. ]+" --run [\w/]+ --seed \d+ --seeds 1$`)
 	res := sampleResult()
 	failed := report.FixFirst(res)
 	failed.Failure.Cause = &grader.Cause{Server: 1, Variable: "votedFor", Lines: []grader.CauseLine{{File: "a.go", Line: 1}}}

@@ -21,9 +21,10 @@ func (r *Report) Brief(t *grader.TestResult) {
 	brief.writeFailureHeading(t)
 	brief.writeWords("", view.FailureProblem(t))
 	brief.writeBrief(t)
+	brief.Suggest(r.replayCommand(t))
 }
 
-// writeBrief writes the sections of a short explanation that follow its words.
+// writeBrief writes the sections of a short explanation between its words and its commands.
 func (r *Report) writeBrief(t *grader.TestResult) {
 	f := t.Failure
 	s := r.sectionsOf(f, false)
@@ -34,7 +35,6 @@ func (r *Report) writeBrief(t *grader.TestResult) {
 	r.printf("\n")
 	r.writeHints(f)
 	r.writeProperty(f)
-	r.writeCommand(r.localize(moreDetailsLabel), r.replayCommand(t))
 }
 
 // writeClues writes the sections of a short explanation other than its words, its code and its hints.

@@ -2,7 +2,7 @@ package report
 
 // This file writes the rows that close a report in a terminal:
 //
-//	Run it: grade persistence/crash_points --seed 2
+//	Next: grade persistence/crash_points --seed 2
 //	FAILED  94.39 of 100 points, other failures above  5.1 s
 
 import (
@@ -16,8 +16,7 @@ import (
 
 // A closing is the content of those rows. Its texts are safe to print.
 type closing struct {
-	label, command string // the command is empty if none leads further
-	logCommand     string // may be empty
+	next []suggestion
 
 	verdict
 	additions []string // follow the verdict's summary
@@ -30,10 +29,11 @@ func (c *closing) addToSummary(s string) {
 	}
 }
 
-// writeClosing writes the next command and the verdict.
+// writeClosing writes the next commands and the verdict.
 func (r *Report) writeClosing(c closing) {
-	r.writeClosingCommand(r.localize(logLabel), c.logCommand)
-	r.writeClosingCommand(c.label, c.command)
+	for _, s := range r.offered(c.next) {
+		r.printf("%s %s\n", r.style.bold(r.labelFor(s.purpose)), r.style.command(sanitize(s.command)))
+	}
 
 	// Scripts search for text such as "PASSED  100 of 100", with two spaces.
 	label, indent := "", ""
@@ -43,13 +43,6 @@ func (r *Report) writeClosing(c closing) {
 	for _, line := range r.formatClosingVerdict(c, r.opts.Width-len(indent)) {
 		r.printf("%s%s\n", label, line)
 		label = indent
-	}
-}
-
-// writeClosingCommand suggests a command, unless the user has just typed it. It is never wrapped, so that it can be copied.
-func (r *Report) writeClosingCommand(label, command string) {
-	if command != "" && command != r.opts.Ending.Command {
-		r.printf("%s %s\n", r.style.bold(label), r.style.command(sanitize(command)))
 	}
 }
 

@@ -7,7 +7,7 @@ package report
 //	persistence/crash_points (a crash at any step) failed: term 2 has two leaders
 //	  The vote isn't saved in time, or isn't restored (raft/election.go:41)
 //	  Hint 1  Save the term, the vote and the log after each change.
-//	Run it: grade persistence/crash_points --seed 2
+//	Next: grade persistence/crash_points --seed 2
 //	FAILED  94.39 of 100 points, other failures above
 
 import (
@@ -38,8 +38,9 @@ type Ending struct {
 	ChecksLab bool
 	// ShowsEvents adds the event log, which otherwise needs a verbose report.
 	ShowsEvents bool
-	// HasLogKey is set if a key opens the log of the run, so that the report needs no row for the log's command.
-	HasLogKey bool
+	// ReplayPurpose, if set, makes the report offer the command that repeats the run even after a detailed explanation,
+	// because the user hasn't typed it. It says what that command is for, such as "after a fix".
+	ReplayPurpose i18n.Text
 	// Summary, if set, takes the place of the points next to the verdict. The report then has no table of points
 	// either. It is for a command that runs too few tests for a grade.
 	Summary string
@@ -165,29 +166,29 @@ func (r *Report) endWithFailure(res *grader.Result, p view.Problem, c closing) {
 	t := p.Example
 	f := t.Failure
 	s := r.sectionsOf(f, r.isDetailed(res))
-	c.label, c.command = r.localize(runItLabel), r.replayCommand(t)
-	if r.isDetailed(res) {
-		// Repeating a test that ran alone adds nothing, except that grade race shows the stacks. An interrupted grading has
-		// no Command, and only seems to have one test.
-		isRepeat := hasOneTest(res) && r.opts.Ending.Command != "" && f.Property != check.RaceFreedom
-		if next := r.debugCommand(t); next != "" || isRepeat {
-			c.label, c.command = r.localize(nextLabel), next
-		}
-		c.logCommand = r.logCommand(t)
-	}
+	c.next = r.nextAfter(res, t)
 
-	words := r.render(func(r *Report) {
+	history, quotes := takeFromHistory(s.history, s.code, view.Focus(f, s.code))
+	s.history, quotes = history, focusLast(quotes)
+
+	finding := r.render(func(r *Report) {
 		r.writeEncoding(f) // it counts as words, so that it stays on the screen
 		r.printf("\n")
 		r.writeFailureWords(res, p)
 		r.writeRelatedRace(res, f)
 		r.writeWithheldNames(failuresOf(res))
-		r.writeHints(f)
+	})
+	hints := r.render(func(r *Report) { r.writeHints(f) })
+	verdict := r.render(func(r *Report) {
 		r.writeRemark()
 		r.writeClosing(c)
 	})
-	history, quotes := takeFromHistory(s.history, s.code, view.Focus(f, s.code))
-	s.history, quotes = history, focusLast(quotes)
+	// If the screen is too small for everything, the failure and its line matter more than the hints. But the student who
+	// has asked for more hints wants to read them.
+	words, hintsAbove := finding+hints+verdict, ""
+	if r.opts.Hints <= 1 && !r.hasRoomForFocus(words, f, quotes) && r.hasRoomForFocus(finding+verdict, f, quotes) {
+		words, hintsAbove = finding+verdict, "\n"+hints
+	}
 
 	r.writeRule(t)
 	r.writeProperty(f)
@@ -196,10 +197,28 @@ func (r *Report) endWithFailure(res *grader.Result, p view.Problem, c closing) {
 		r.writeDetails(f, s)
 	} else {
 		r.writeClues(f, s)
-		r.writeCommand(r.localize(logLabel), r.logCommand(t)) // above the code, whose room on the last screen is scarce
+		r.writeSuggestion(suggestion{forLog, r.logCommand(t)}) // above the code, whose room on the last screen is scarce
 	}
+	io.WriteString(r.w, hintsAbove)
 	r.writeCode(f, r.fitAbove(words, f, quotes))
 	io.WriteString(r.w, words)
+}
+
+// nextAfter returns the commands that follow the explanation of t, which is the failure to fix first.
+func (r *Report) nextAfter(res *grader.Result, t *grader.TestResult) []suggestion {
+	replay := suggestion{r.opts.Ending.ReplayPurpose, r.replayCommand(t)}
+	// Repeating a test that ran alone adds nothing, except that grade race shows the stacks. An interrupted grading has
+	// no Command, and only seems to have one test.
+	isRepeat := hasOneTest(res) && r.opts.Ending.Command != "" && t.Failure.Property != check.RaceFreedom
+	switch {
+	case !r.isDetailed(res):
+		return []suggestion{replay}
+	case !replay.purpose.IsZero():
+		return append([]suggestion{replay}, r.toolsFor(t)...)
+	case isRepeat || r.canInspect(t):
+		return r.toolsFor(t)
+	}
+	return []suggestion{replay}
 }
 
 // endWithWarning explains the first warning of a grading without failures.
@@ -219,7 +238,7 @@ func (r *Report) endWithWarning(res *grader.Result, p view.Problem, c closing) {
 		r.writeSentence(p.Advice.Detail, r.style.plain)
 	}
 	if p.Race != nil || !hasOneTest(res) { // grade race adds the stacks
-		c.label, c.command = r.localize(runItLabel), r.commandFor(p)
+		c.next = []suggestion{{command: r.commandFor(p)}}
 	}
 	r.writeRemark()
 	r.writeClosing(c)
@@ -265,7 +284,7 @@ func (r *Report) endWithRaces(list []grader.Race) {
 		end.printf("\n")
 		end.writeLabeled("", r.localize(fixFirstLabel), r.describeWarning(p), r.style.bad)
 		c.word, c.style = r.localize(failedVerdict), r.style.bad
-		c.label, c.command = r.localize(runItLabel), r.commandFor(p)
+		c.next = []suggestion{{command: r.commandFor(p)}}
 	}
 	end.writeClosing(c)
 }

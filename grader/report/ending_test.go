@@ -184,6 +184,16 @@ func TestAShortScreenCutsTheCodeBelowTheMark(t *testing.T) {
 	checkReport(t, oneLine(strings.Join(lines, " ")), `in marked \([^)]*: 1\d, .* 10 │`)
 }
 
+func TestHintsMakeRoomForTheMark(t *testing.T) {
+	const rows = 13
+	res := withMarkedLine()
+	res.Parts[0].Tests[0].Failure.Hints = []i18n.Text{i18n.Verbatim(strings.Repeat("A long hint. ", 30))}
+	write := func(r *report.Report) { r.Result(res) }
+	lines := strings.Split(renderForTerminal(report.Options{Hints: 1}, report.Ending{Rows: rows}, write), "\n")
+	checkReport(t, oneLine(strings.Join(lines[len(lines)-rows:], " ")), `▶ 12 │ .* symptom 0 .* FAILED`)
+	checkReport(t, oneLine(strings.Join(lines, " ")), `Hint 1 .* ▶ 12 │`, `!Hint 1 .* Hint 1`)
+}
+
 func TestAStalledServiceWithoutACauseHasNoCodeAndNoPlace(t *testing.T) {
 	for _, o := range []report.Options{{}, {Verbose: true}} {
 		res := withTests(0, 0)

@@ -84,22 +84,35 @@ func (r *Report) fitAbove(words string, f *grader.Failure, quotes []view.Quote) 
 	}
 	q := &quotes[len(quotes)-1]
 	at := indexOfFocus(q.Lines)
-	fits := func(lines []view.Line) bool {
-		// The row of the heading stands for that of the shell's prompt.
-		rest := view.Quote{Lines: lines, Whole: lines, Sends: q.Sends}
-		code := r.render(func(r *Report) { r.writeCode(f, []view.Quote{rest}) })
-		return r.countRows(strings.TrimPrefix(code, "\n")+words) <= r.opts.Ending.Rows
-	}
-	if at < 0 || !fits(q.Lines[at:at+1]) {
+	if at < 0 || !r.hasRoomForFocus(words, f, quotes) {
 		return quotes // the reader has to scroll anyway, so a cut would only lose lines
 	}
 
-	for len(q.Lines) > at+1 && !fits(q.Lines[at:]) {
+	for len(q.Lines) > at+1 && !r.fitsAbove(words, f, *q, q.Lines[at:]) {
 		cut := q.Lines[len(q.Lines)-1]
 		q.Lines = q.Lines[:len(q.Lines)-1]
 		q.Lines[at].AlsoRan = slices.Concat([]string{strconv.Itoa(cut.Line)}, q.Lines[at].AlsoRan)
 	}
 	return quotes
+}
+
+// hasRoomForFocus reports whether the words fit on the screen, together with the focus if the last quote has one.
+func (r *Report) hasRoomForFocus(words string, f *grader.Failure, quotes []view.Quote) bool {
+	if len(quotes) > 0 {
+		last := quotes[len(quotes)-1]
+		if at := indexOfFocus(last.Lines); at >= 0 {
+			return r.fitsAbove(words, f, last, last.Lines[at:at+1])
+		}
+	}
+	return r.countRows(words) <= r.opts.Ending.Rows // the empty first row stands for that of the shell's prompt
+}
+
+// fitsAbove reports whether some lines of q fit on the screen together with the words.
+func (r *Report) fitsAbove(words string, f *grader.Failure, q view.Quote, lines []view.Line) bool {
+	// The row of the heading stands for that of the shell's prompt.
+	rest := view.Quote{Lines: lines, Whole: lines, Sends: q.Sends}
+	code := r.render(func(r *Report) { r.writeCode(f, []view.Quote{rest}) })
+	return r.countRows(strings.TrimPrefix(code, "\n")+words) <= r.opts.Ending.Rows
 }
 
 // colorCode matches the escape sequence that sets a text's style.

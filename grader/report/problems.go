@@ -5,7 +5,7 @@ package report
 //
 //	agreement/unread failed: server 1 panicked: cannot apply (raft/apply.go:39, in applier)
 //	  (same check fails in 2 more tests, including TestBackup3B)
-//	  More details: grade agreement/unread
+//	  Next: grade agreement/unread
 //	Warning: Advice that costs no points. Add -v to read it.
 
 import (
@@ -88,7 +88,7 @@ func (r *Report) writeProblemRow(res *grader.Result, p view.Problem) {
 		r.writeRacesCommand(res.Races())
 	case p.Advice != nil && p.Advice.Detail.IsZero() && p.Advice.Code == nil: // the row has all that is known
 	case !r.isDetailed(res):
-		r.writeCommand(r.localize(moreDetailsLabel), r.commandFor(p))
+		r.Suggest(r.commandFor(p))
 	}
 }
 
@@ -247,7 +247,7 @@ func (r *Report) explainProblem(res *grader.Result, p view.Problem) {
 		r.writeFailureWords(res, p)
 		r.writeRelatedRace(res, p.Example.Failure)
 		r.writeBrief(p.Example)
-		r.writeCommand(r.localize(logLabel), r.logCommand(p.Example))
+		r.writeSuggestions(suggestion{forDetails, r.replayCommand(p.Example)}, suggestion{forLog, r.logCommand(p.Example)})
 		return
 	}
 
@@ -259,7 +259,7 @@ func (r *Report) explainProblem(res *grader.Result, p view.Problem) {
 		r.writeQuotes(p.Advice.Code)
 	}
 	if p.Race != nil || !hasOneTest(res) {
-		r.writeCommand(r.localize(reproduceLabel), r.commandFor(p))
+		r.Suggest(r.commandFor(p))
 	}
 }
 

@@ -38,14 +38,14 @@ func (r *Report) listRaces(list []grader.Race) {
 	for _, race := range list[:shown] {
 		r.writeSection(r.localize(race.Title()), "")
 		r.writeRace(race)
-		r.writeCommand(r.localize(reproduceLabel), r.commandFor(view.RaceProblem(race)))
+		r.Suggest(r.commandFor(view.RaceProblem(race)))
 	}
 
 	if rest := list[shown:]; len(rest) > 0 {
 		r.printf("\n")
 		text := i18n.Sprintf("More data races: %s.", "其他数据竞争：%s。", r.formatRaceVariables(rest))
 		r.writeText("  ", r.localize(text), r.style.plain)
-		r.writeCommand(r.localize(moreDetailsLabel), r.withFlags("grade race"))
+		r.Suggest(r.withFlags("grade race"))
 	}
 }
 
@@ -113,7 +113,7 @@ func (r *Report) writeRacesCommand(list []grader.Race) {
 	if !r.opts.HideSeeds && !seenInSeveralTests(list) {
 		command = list[0].Command()
 	}
-	r.writeCommand(r.localize(moreDetailsLabel), r.withFlags(command))
+	r.Suggest(r.withFlags(command))
 }
 
 func seenInSeveralTests(list []grader.Race) bool {

@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
@@ -86,21 +89,52 @@ func TestTheReportReplacesTheEarlyCause(t *testing.T) {
 
 	run.Stop()
 	r.Result(res)
-	erase := fmt.Sprintf("\x1b[%dA\r\x1b[J", strings.Count(early, "\n"))
+	erase := strings.Repeat("\x1b[A\x1b[2K", strings.Count(early, "\n"))
 	usual := string(render(report.Options{}, res))
 	if got := out.String(); !strings.HasPrefix(got, early+erase) || !strings.HasSuffix(got, usual) {
 		t.Errorf("want the early cause erased, and then the usual report, got %q", got)
 	}
 }
 
-func TestALogGetsOneLineForAnEarlyCause(t *testing.T) {
+// Rows that scroll out of the screen can't be erased, and would stay above the report.
+func TestAnEarlyCauseFitsOnTheScreen(t *testing.T) {
+	failed := report.FixFirst(withTests(0))
+	failed.Failure.KeyHistory = new(grader.KeyHistory)
+	for i := range 40 {
+		row := grader.KeyRow{What: i18n.Verbatim(fmt.Sprint("event ", i))}
+		failed.Failure.KeyHistory.Rows = append(failed.Failure.KeyHistory.Rows, row)
+	}
+
+	for rows := 2; rows < 50; rows++ {
+		var status strings.Builder
+		run := report.New(&status, report.Options{}).Start(&status, true)
+		run.FitTo(rows)
+		run.FirstCause(failed)
+		run.Stop()
+		if n := strings.Count(status.String(), "\n"); n >= rows {
+			t.Errorf("got %d rows and the status line in a terminal with %d rows", n, rows)
+		}
+		if rows >= 10 {
+			checkReport(t, oneLine(status.String()), `symptom 0 .* event 39`)
+		}
+	}
+}
+
+func TestOnlyTheLogOfALongGradingGetsALineForAnEarlyCause(t *testing.T) {
 	failed := report.FixFirst(withTraits("damage"))
-	var status strings.Builder
-	run := report.New(&status, report.Options{}).Start(&status, false)
-	run.FirstCause(failed)
-	run.FirstCause(failed)
-	run.Stop()
-	if got, want := status.String(), "FAIL  part0/test0  symptom 0 (raft/a.go:1)\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	for done, want := range map[int]string{10: "FAIL  part0/test0  symptom 0 (raft/a.go:1)\n", 90: ""} {
+		synctest.Test(t, func(t *testing.T) {
+			var status strings.Builder
+			run := report.New(&status, report.Options{}).Start(&status, false)
+			run.Progress(grader.Progress{Stage: grader.StageTest, Total: 100})
+			time.Sleep(time.Second)
+			run.Progress(grader.Progress{Stage: grader.StageTest, Done: done, Total: 100})
+			run.FirstCause(failed)
+			run.FirstCause(failed)
+			run.Stop()
+			if got := status.String(); got != want {
+				t.Errorf("after %d of 100 runs in a second: got %q, want %q", done, got, want)
+			}
+		})
 	}
 }

@@ -39,6 +39,10 @@ type Options struct {
 	// Replay, if not nil, returns the command that repeats a run of a test. For advice, t has only its part and its
 	// name. Without Replay, the report shows the command in the Failure.
 	Replay func(t *grader.TestResult, seed uint64) string
+	// ShowsLog is set if the caller shows the log of the run, or has a key for it. The report then suggests no command for it.
+	ShowsLog bool
+	// LogCommand shows the log of a failing run that no test's name selects, such as a case of the clinic. It may be "".
+	LogCommand string
 	// WithFlags, if not nil, completes a suggested command such as "grade race" with the arguments that select the
 	// student's lab and folder.
 	WithFlags func(command string) string
@@ -131,22 +135,6 @@ func (r *Report) writeLabeled(indent, label, s string, style func(...any) string
 		}
 	}
 }
-
-// writeCommand suggests a command, unless it is empty. It is never wrapped, so that it can be copied.
-func (r *Report) writeCommand(label, command string) {
-	if command != "" {
-		r.printf("  %s %s\n", r.style.dim(label), r.style.command(sanitize(command)))
-	}
-}
-
-// The labels of suggested commands.
-var (
-	runItLabel       = i18n.New("Run it:", "重现：")
-	logLabel         = i18n.New("Whole log:", "完整日志：")
-	nextLabel        = i18n.New("Next:", "下一步：")
-	reproduceLabel   = i18n.New("Reproduce:", "重现：")
-	moreDetailsLabel = i18n.New("More details:", "查看详情：")
-)
 
 // A palette has a function for each text style. Colors only add emphasis, so a report is complete without them.
 type palette struct {

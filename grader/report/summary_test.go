@@ -65,7 +65,7 @@ func TestAHugeLineOfCodeIsCut(t *testing.T) {
 
 func TestFailuresAreGroupedByCause(t *testing.T) {
 	out := string(render(report.Options{}, inOnePart(withCauses(7, 8, 7, 0, 8))))
-	first, others, _ := strings.Cut(out, "More details")
+	first, others, _ := strings.Cut(out, "Next (details)")
 	if !strings.Contains(first, "7 │ rf.commit = n") || !strings.Contains(others, "raft/a.go:8") || strings.Count(others, "raft/a.go") != 1 {
 		t.Errorf("want line 7 in full, and line 8 once:\n%s", out)
 	}
@@ -96,8 +96,8 @@ func TestTextIsWrappedAndNotCut(t *testing.T) {
 
 func TestMoreHintsHideNoCause(t *testing.T) {
 	res := inOnePart(withCauses(1, 2, 3, 4, 5))
-	_, want, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 2}, res), "More details")
-	first, got, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 3}, res), "More details")
+	_, want, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 2}, res), "Next (details)")
+	first, got, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 3}, res), "Next (details)")
 	if got != want || !strings.Contains(first, "Hint 3") {
 		t.Errorf("want three hints and then %q, got:\n%s\n%s", want, first, got)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-var nextCommand = regexp.MustCompile(`Next: grade debug --do "([^"]+)" --run (\w+)/(\w+) --seed 1 `)
+var nextCommand = regexp.MustCompile(`Next \(debugger\): grade debug --do "([^"]+)" --run (\w+)/(\w+) --seed 1 `)
 
 // maxAnswerLines is the length up to which the answer of a "Next" command counts as readable.
 const maxAnswerLines = 55

@@ -61,7 +61,7 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 }
 
 // The report switches to the second test, because only the search for the cause gives it a line. That test must get the
-// same explanation as with the command "More details", which runs it alone.
+// same explanation as with the command after "Next", which runs it alone.
 func TestMoreDetailsHasTheReportsCause(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "refuses-unless-at-end")}.mustBuild(t)

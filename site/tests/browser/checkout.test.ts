@@ -89,7 +89,7 @@ function assertSameReport(shown: string, dir: string, ...args: string[]): void {
     text
       .replace(/^(── | {2}Lab \w+ of | {2}Graded on the reference Raft).*/gm, '')
       .replace(/^\S+ \(([\s\S]*?)\)\s+failed:/m, '$1')
-      .replace(/^ *(More details|Reproduce|Run it|Next): /gm, '')
+      .replace(/^ *Next( \(\w+\))?: /gm, '')
       .match(/\S+/g)!
       .sort();
   assert.deepEqual(wordsOf(shown.replace(verdictLine, '')), wordsOf(report.slice(0, -closing.length)));
@@ -103,7 +103,7 @@ async function saveLog(page: Page): Promise<string> {
 
 /** Asserts that the page shows the opening of the failure that the grade command explains. */
 async function assertSameOpening(page: Page, dir: string, part: string): Promise<void> {
-  const [, again] = /^Run it: grade (.*)/m.exec(grade(dir, part))!;
+  const [, again] = /^Next: grade (.*)/m.exec(grade(dir, part))!;
   const result = JSON.parse(grade(dir, '--json', ...again!.split(' '))) as Result;
   await page.locator('.problem-heading').waitFor();
   await assertOpeningVisible(page, result.parts[0]!.tests[0]!.failure!);

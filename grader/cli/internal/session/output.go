@@ -80,7 +80,9 @@ func (c *Session) HumanOutput() io.Writer {
 
 // Start begins to display the progress of a grading on standard error.
 func (c *Session) Start(show report.Options) *report.LiveProgress {
-	return c.Report(c.HumanOutput(), show).Start(c.Stderr, IsTerminal(c.Stderr))
+	run := c.Report(c.HumanOutput(), show).Start(c.Stderr, IsTerminal(c.Stderr))
+	run.FitTo(TerminalHeight(c.Stderr))
+	return run
 }
 
 // StartQuietly starts a report that shows only the progress.

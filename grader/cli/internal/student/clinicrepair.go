@@ -64,11 +64,11 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 			return session.NoVerdict(err)
 		}
 		v.Failed.Failure = repair.PointingOnlyAt(v.Failed.Failure, file)
+		if canRepeat && !f.prints.enabled {
+			f.show.LogCommand = f.show.Replay(nil, 0) + " --prints"
+		}
 		c.Report(c.Stdout, f.show).Failure(v.Failed)
 		fmt.Fprintln(c.Stdout)
-		if canRepeat && !f.prints.enabled {
-			c.Print("Whole log: %s --prints\n\n", "完整日志：%s --prints\n\n", f.show.Replay(nil, 0))
-		}
 		c.printParagraph(c.Tr("%v. Change %s and try again, or delete the file to start over.",
 			"%v。请修改 %s 再试，或删除这个文件重新开始。", v.Headline, file))
 	}

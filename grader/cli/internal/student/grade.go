@@ -69,6 +69,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	}
 	f.show.Replay = g.replayCommand
 	f.show.WithFlags = g.withFlags
+	f.show.ShowsLog = f.prints.enabled
 	f.show.WholeParts = g.showsWholeParts()
 	if len(formats) == 0 && !g.checksLab {
 		c.skipNeedlessRuns(g, f)

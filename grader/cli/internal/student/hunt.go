@@ -196,9 +196,9 @@ func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult,
 
 	f.show.Replay = g.fileReplayCommand(file, dirs)
 	c.FinalReport(f.show, report.Ending{
-		ShowsEvents: true, // only the event log tells which faults the scenario contains
-		Remark:      c.Tr("After a fix: %s", "修复之后：%s", f.show.Replay(found.Test, found.Test.Failure.Seed)),
-		Summary:     c.Tr("Found in scenario %d. Script: %s", "在第 %d 个场景中发现。脚本：%s", found.Scenario, file),
+		ShowsEvents:   true, // only the event log tells which faults the scenario contains
+		ReplayPurpose: i18n.New("after a fix", "修复之后"),
+		Summary:       c.Tr("Found in scenario %d. Script: %s", "在第 %d 个场景中发现。脚本：%s", found.Scenario, file),
 	}).Result(result)
 	return nil
 }

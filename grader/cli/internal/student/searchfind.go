@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // A find is a bug that a search has found in code that passed its tests.
@@ -46,19 +47,18 @@ func (f *find) on(p *grader.Program) (*grader.Program, error) {
 }
 
 // formatFind returns the report on r.find. `rows` is the room on the screen, or 0.
-func (c *Commands) formatFind(g *grading, r *watchResult, o report.Options, rows int, hasLogKey bool) string {
+func (c *Commands) formatFind(g *grading, r *watchResult, o report.Options, rows int) string {
 	f := r.find
 	var b, last strings.Builder
 	o.Ending = &report.Ending{
-		Out: &last, Rows: rows, Summary: c.summarizeFind(g, r), HasLogKey: hasLogKey,
+		Out: &last, Rows: rows, Summary: c.summarizeFind(g, r),
 		ShowsEvents: f.method == byHunt, // only the event log tells which faults the scenario contains
 	}
 
 	res := explain.Alone(f.test)
 	if f.failure() != nil {
 		res.Status = grader.Failed
-		o.Ending.Command = f.command // the remark has it
-		o.Ending.Remark = c.Tr("Repeat it: %s", "重现：%s", f.command)
+		o.Ending.ReplayPurpose = i18n.New("repeat", "重现")
 	}
 	report.New(&b, o).Result(res)
 	return b.String() + last.String()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/shell"
 )
@@ -155,7 +156,8 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, g *grading) {
 
 	if len(bad) > 0 {
 		worst := &grader.TestResult{Part: bad[0].Part, Name: bad[0].Name, Failure: bad[0].First}
-		fmt.Fprintf(c.Stdout, "\n%s%s\n", c.Tr("Reproduce  ", "重现  "), g.replayCommand(worst, worst.Failure.Seed))
+		fmt.Fprintln(c.Stdout)
+		c.Report(c.Stdout, report.Options{}).Suggest(g.replayCommand(worst, worst.Failure.Seed))
 	}
 }
 

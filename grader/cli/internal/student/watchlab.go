@@ -101,7 +101,7 @@ const (
 // text returns the report of the last result for the whole screen.
 func (s *labWatch) text() string {
 	if s.last.find != nil {
-		return s.c.formatFind(s.g, &s.last, s.options(), s.rows(), s.screen.IsOpen())
+		return s.c.formatFind(s.g, &s.last, s.options(), s.rows())
 	}
 	return s.formatReport(fromEnd)
 }
@@ -119,7 +119,7 @@ func (s *labWatch) formatReport(order reportOrder) string {
 	var b, last strings.Builder
 	end := &report.Ending{
 		Out: &last, Remark: s.summarizeChange(), HiddenTests: s.last.hidden, BuildError: s.last.unlisted,
-		Rows: s.rows(), HasLogKey: s.screen.IsOpen(),
+		Rows: s.rows(),
 	}
 	// Without the screen, the student has read this when the find was tried.
 	if s.finds.isGone && s.screen != nil && s.last.err == nil && s.last.testToFix() == nil {
@@ -142,7 +142,7 @@ func (s *labWatch) formatReport(order reportOrder) string {
 	case s.showsDetails && failed != nil && order == fromTop:
 		r.Failure(failed)
 	case s.showsDetails && failed != nil:
-		// This is the report that the command after "Run it" prints, but without the points of the single test.
+		// This is the report that the command after "Next" prints, but without the points of the single test.
 		end.Summary = s.c.Tr("Details of one test (d goes back)", "一项测试的细节（按 d 返回）")
 		alone := s.last.res.Only(func(t *grader.TestResult) bool { return t.Failure == failed.Failure })
 		alone.Further = nil

@@ -173,6 +173,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	g := *s.g
 	g.spec.Match = cmp.Or(only, g.spec.Match)
 	run := c.Report(s.stdout, report.Options{}).Start(c.Stderr, s.screen != nil || session.IsTerminal(c.Stderr))
+	run.FitTo(session.TerminalHeight(c.Stderr))
 	subject := s.subject
 	grade := subject.prepare(&g, only != nil, run)
 	o := c.detailsFor(s.f.show)
@@ -341,6 +342,7 @@ func (s *watchSession) options() report.Options {
 	o.Hints += s.last.extraHints
 	o.WholeParts = s.g.showsWholeParts()
 	o.WithFlags = s.g.withFlags
+	o.ShowsLog = s.screen.IsOpen() || s.f.prints.enabled
 	if s.last.find != nil {
 		o.Replay = s.last.find.replayCommand
 	}
