@@ -29,6 +29,8 @@ type KeyRow struct {
 	What   i18n.Text `json:"what"`
 	// Step is the step that Time and Server belong to. It is absent if the row is about no single step.
 	Step StepID `json:"step,omitzero"`
+	// Variables lists the paths of the variables whose change What describes, such as data["k"].Version.
+	Variables []string `json:"variables,omitempty"`
 	// Mark describes the wrong step that this row shows. At most one row has a Mark.
 	Mark    i18n.Text   `json:"mark,omitzero"`
 	Details []i18n.Text `json:"details,omitempty"`

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -15,7 +16,7 @@ import (
 // shard. Replicas that make the same writes share one change.
 type change struct {
 	group    int
-	turn     *turn
+	turn     *steps.Turn
 	delta    delta
 	versions []*version   // the versions that the turn made on the first server
 	servers  map[int]bool // the servers that make the change
@@ -30,7 +31,7 @@ func (d delta) equal(other delta) bool {
 
 // repeats reports whether c is the same step as a change that another replica, or an earlier life, has made.
 func (c *change) repeats(other *change) bool {
-	if !c.turn.ofApplier || !other.turn.ofApplier {
+	if !c.turn.OfApplier || !other.turn.OfApplier {
 		return c.delta.equal(other.delta)
 	}
 
@@ -55,6 +56,14 @@ func (c *change) repeats(other *change) bool {
 
 func (c *change) last() *version { return c.versions[len(c.versions)-1] }
 
+// names returns the names of the changed variables.
+func (c *change) names() (names []string) {
+	for _, v := range sorted(c.delta) {
+		names = append(names, v.name)
+	}
+	return names
+}
+
 // held and holds report whether the server has a value before the change, and after it.
 func (c *change) held(value string) bool  { return c.versions[0].previous.holds(value) }
 func (c *change) holds(value string) bool { return c.last().state.holds(value) }
@@ -76,7 +85,7 @@ func (c *change) onlyConfig() bool {
 
 // changesOn returns the changes that one server makes, apart from restoring snapshots.
 func (s *scope) changesOn(server int) (list []*change) {
-	byTurn := map[*turn]*change{}
+	byTurn := map[*steps.Turn]*change{}
 	for _, v := range s.versions[server] {
 		if v.turn == nil || s.isRestored(v) {
 			continue
@@ -106,13 +115,13 @@ func (s *scope) changesOn(server int) (list []*change) {
 
 // isRestored reports whether a running server made a version by restoring a snapshot, in any goroutine.
 func (s *scope) isRestored(v *version) bool {
-	return v.turn.restores() || (!v.turn.ofApplier && s.followsDecode(v))
+	return v.turn.Restores() || (!v.turn.OfApplier && s.followsDecode(v))
 }
 
 // followsDecode reports whether a goroutine other than the applier made a version by restoring a snapshot.
 func (s *scope) followsDecode(v *version) bool {
 	ran := s.statementsBefore(v.at, maxCallerDistance)
-	return s.find(ran, decodes) >= 0 && s.find(ran, func(st *exectrace.Statement) bool { return s.roleOf(st).snapshot }) >= 0
+	return s.find(ran, steps.Decodes) >= 0 && s.find(ran, steps.ReadsSnapshot) >= 0
 }
 
 func (b *builder) addChanges() {
@@ -130,7 +139,7 @@ func (b *builder) addChanges() {
 		server, at := c.last().server, c.last().at
 		life := b.lifeAt(server, at)
 		from := 0
-		if c.turn.ofApplier {
+		if c.turn.OfApplier {
 			from = next[life]
 		}
 
@@ -142,7 +151,7 @@ func (b *builder) addChanges() {
 			known[c.group] = append(known[c.group], c)
 			b.changes = append(b.changes, b.add(&row{at: at, node: server, who: b.nameOf(server), change: c}))
 		}
-		if c.turn.ofApplier {
+		if c.turn.OfApplier {
 			next[life] = from + i + 1
 		}
 	}

@@ -272,6 +272,9 @@ func (b *builder) format(f *finding) (rows []grader.KeyRow) {
 			Omitted: omitted, Minor: !slices.Contains(short, r),
 		}
 		omitted = 0
+		if r.change != nil {
+			out.Variables = r.change.names()
+		}
 		if r == f.row {
 			b.formatFocus(&out, f)
 		} else if r == b.source {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/internal/activity"
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 	"github.com/raftlab/raftlab/internal/exectrace"
 )
 
@@ -109,7 +110,7 @@ func (s *scope) findWrite(v *version) int {
 	last := s.find(ran, func(st *statement) bool {
 		return slices.ContainsFunc(v.changed, func(x *variable) bool { return st.MayChange(x.path) })
 	})
-	if last >= 0 && decodes(s.Statement(last)) {
+	if last >= 0 && steps.Decodes(s.Statement(last)) {
 		if caller := s.findCaller(last); caller >= 0 && s.Statement(caller).Uses(fields...) {
 			return caller
 		}
@@ -133,7 +134,7 @@ func (s *scope) findOrigin(c *change) []int {
 	if write < 0 {
 		return nil
 	}
-	if !c.turn.ofApplier {
+	if !c.turn.OfApplier {
 		return validPositions(s.findCaller(write))
 	}
 
@@ -223,8 +224,8 @@ func (b *builder) findCode(r *row) []int {
 
 // findGuard returns the last condition before a turn's writes that reads the server's state, such as a check for
 // duplicates. It can be several calls away from the writes.
-func (s *scope) findGuard(t *turn, writes []int) []int {
-	ran := s.statementsBetween(t.goroutine, t.begin, slices.Max(append(writes, t.begin)))
+func (s *scope) findGuard(t *steps.Turn, writes []int) []int {
+	ran := s.statementsBetween(t.Goroutine, t.Begin, slices.Max(append(writes, t.Begin)))
 	return validPositions(s.find(ran, s.testsState))
 }
 

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -195,7 +196,7 @@ func (r *run) wholeStateAt(node, at int) *exectrace.Value {
 func (s *scope) describeOperands(at int, c *call) (parts []i18n.Text) {
 	// A condition that decodes or encodes only checks for an error, and the values would read as its reason.
 	st := s.Statement(at)
-	checksError := decodes(st) || encodes(st)
+	checksError := steps.Decodes(st) || encodes(st)
 	if !decides(st) || checksError || !s.storesKeys(s.nodeAt(at)) {
 		return nil
 	}

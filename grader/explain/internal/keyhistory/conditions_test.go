@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -47,7 +48,7 @@ func TestAValueThatTheBlockChangesIsLeftOut(t *testing.T) {
 		}}}
 	}
 
-	s := &scope{run: &run{Trace: recorder.Trace(), states: []exectrace.State{state(0, 4), state(1, 5)}}}
+	s := &scope{run: &run{Trace: recorder.Trace(), states: []steps.Change{{State: state(0, 4)}, {State: state(1, 5)}}}}
 	if got := slices.Sorted(maps.Keys(s.valuesReadAt(0, input{}))); !slices.Equal(got, []string{"Limit"}) {
 		t.Errorf("got values for %v, want one for Limit alone", got)
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/exectrace"
 )
@@ -64,7 +65,7 @@ func (c *restoreChecker) findRestoreEnd(r *restore) int {
 			return -1
 		case d.Snapshot == data && d.Done >= r.begin:
 			// A service may decode a snapshot, and then ignore it because it is outdated.
-			decode := c.find(c.statementsBetween(d.Goroutine, d.At, d.Done), decodes)
+			decode := c.find(c.statementsBetween(d.Goroutine, d.At, d.Done), steps.Decodes)
 			if decode >= 0 && !c.isAhead(d) && c.wholeStateAt(r.server, d.At) != c.wholeStateAt(r.server, d.Done) {
 				return d.Done
 			}
@@ -199,7 +200,7 @@ func (c *restoreChecker) concernsFailure(p exectrace.Path) bool {
 func (r *run) localPatterns() map[string]bool {
 	local := map[string]bool{}
 	for st := range r.serviceUpdates() {
-		if !r.turnOf[st.At].ofApplier {
+		if !st.Turn.OfApplier {
 			for _, d := range exectrace.Differences(st.Previous, st.Value) {
 				local[patternOf(d.Path)] = true
 			}

@@ -254,10 +254,10 @@ func (b *builder) findOldState() *finding {
 		return nil
 	}
 
-	isInLogOfOthers := last.change.turn.ofApplier && !last.change.servers[server]
+	isInLogOfOthers := last.change.turn.OfApplier && !last.change.servers[server]
 	// A server that restarts, or that still applies entries, may just be catching up.
 	hadTime := b.Time(last.at) < r.call.request.T-patience && b.lifeAt(server, last.at) == b.lifeAt(server, r.at)
-	isIdle := b.End-b.Time(entry.end) > patience
+	isIdle := b.End-b.Time(entry.End) > patience
 	if !isInLogOfOthers || !hadTime || !isIdle {
 		return nil
 	}
@@ -267,5 +267,5 @@ func (b *builder) findOldState() *finding {
 	return &finding{row: r, related: []*row{last}, reason: i18n.Sprintf(
 		"%v lacks the change that server %d applied at %s, and has applied no log entry since %s.",
 		"%v 缺少服务器 %d 在 %s 应用的修改，而且从 %s 起没有应用过任何日志条目。",
-		b.serverName(server), last.node, seconds(b.Time(last.at)), seconds(b.Time(entry.end)))}
+		b.serverName(server), last.node, seconds(b.Time(last.at)), seconds(b.Time(entry.End)))}
 }

@@ -115,7 +115,7 @@ func (b *builder) followValue(holder, end *row) *finding {
 // old copy and a leader's note about its requests follow a message too.
 func (c *change) mayTakeShard() bool {
 	dropsKey := func(v *variable, _, after *exectrace.Value) bool { return v.ofKey && after == nil }
-	return c.turn.ofApplier && !c.onlyConfig() && !c.has(dropsKey)
+	return c.turn.OfApplier && !c.onlyConfig() && !c.has(dropsKey)
 }
 
 // findProposalOf returns the position of the call of Start behind a change. Without one, it is that of the change.

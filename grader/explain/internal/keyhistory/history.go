@@ -4,7 +4,7 @@
 // The input is an execution trace with the whole state of each server. The package knows the lab: keys, shards, the
 // type of a configuration, and Raft's ApplyMsg. It knows nothing about a particular solution. [Build] has five steps:
 //
-//  1. Index the trace by operations, RPCs and applied entries (run.go).
+//  1. Index the trace by operations and RPCs (run.go). Package steps finds the changes of the servers' states.
 //  2. Find the variables that belong to the key or its shard (variables.go).
 //  3. Make a row for each change of those variables (changes.go), and for each related request (requests.go).
 //  4. Find the first row that no correct service shows, and that can cause the failure (marks.go, restores.go and

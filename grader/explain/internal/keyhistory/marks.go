@@ -159,7 +159,7 @@ func (b *builder) describeRepetition(r *row, v *variable, o *operation) (*findin
 
 	versions := b.versionsIn(r.node, b.lifeAt(r.node, r.at).begin, r.at+1)
 	got := versions[slices.IndexFunc(versions, func(v *version) bool { return v.state.holds(o.value) })]
-	if got.turn == nil || got.turn.restores() {
+	if got.turn == nil || got.turn.Restores() {
 		r.details = append(r.details, i18n.Sprintf("server %d has the first one from a snapshot, since %s",
 			"服务器 %d 的第一份来自快照（%s）", r.node, seconds(b.Time(got.at))))
 		r.code = b.findSnapshotCode(r.node, r.at, nil)
@@ -206,7 +206,7 @@ func (b *builder) findLoneChanges() (findings []finding) {
 	replicated := map[*variable]bool{}
 	for _, r := range b.changes {
 		for v, values := range r.change.delta {
-			if now := v.keyText(values[1]); now != "" && r.change.turn.ofApplier && !replicated[v] {
+			if now := v.keyText(values[1]); now != "" && r.change.turn.OfApplier && !replicated[v] {
 				replicated[v] = b.countWriters(now, strings.HasSuffix) > 0 && !b.isUnread(v)
 			}
 		}
@@ -218,7 +218,7 @@ func (b *builder) findLoneChanges() (findings []finding) {
 		bypassesLog := func(v *variable, _, after *exectrace.Value) bool {
 			return replicated[v] && !isZero(after) && !c.held(after.Text)
 		}
-		if !c.turn.ofApplier && c.has(bypassesLog) && b.staysAlone(r) {
+		if !c.turn.OfApplier && c.has(bypassesLog) && b.staysAlone(r) {
 			findings = append(findings, finding{kind: OneReplica, row: r, reason: i18n.Sprintf(
 				"Only server %d changes the key's value, and not for an entry of the log.",
 				"只有服务器 %d 修改了这个键的值，而且不是在应用日志条目时修改的。", r.node)})
@@ -255,7 +255,7 @@ func numberFalls(v *variable, before, after *exectrace.Value) bool {
 // findFallingNumbers finds applied entries that lower the number of a configuration.
 func (b *builder) findFallingNumbers() (findings []finding) {
 	for _, r := range b.changes {
-		if r.change.has(numberFalls) && r.change.turn.hasCommand {
+		if r.change.has(numberFalls) && r.change.turn.HasCommand {
 			findings = append(findings, finding{kind: NumberGoesBack, row: r, reason: i18n.Sprintf(
 				"%v goes back to the number of an older configuration.", "%v 退回到了更旧的配置编号。", r.who)})
 		}
@@ -473,8 +473,8 @@ func (b *builder) mayKeepUnseen(c *change) bool {
 		}
 	}
 
-	first := b.Statement(c.turn.begin)
-	return b.find(b.statementsBetween(c.turn.goroutine, c.turn.begin, c.turn.end), func(s *statement) bool {
+	first := b.Statement(c.turn.Begin)
+	return b.find(b.statementsBetween(c.turn.Goroutine, c.turn.Begin, c.turn.End), func(s *statement) bool {
 		// Package rsm passes on the result of every DoOp, and knows nothing about shards.
 		inRSM := first != nil && first.Call("DoOp") != nil && b.fileOf(s) == b.fileOf(first)
 		handsOver := s.Sends() || is[*ast.GoStmt](s) || s.Call("Store", "LoadOrStore") != nil
@@ -485,7 +485,7 @@ func (b *builder) mayKeepUnseen(c *change) bool {
 // keepsElsewhere reports whether any server has a removed value in a variable whose connection with the shard is
 // unknown, such as an encoded message in a queue. It looks just after the removal, and at the end of the trace.
 func (b *builder) keepsElsewhere(c *change, value string) bool {
-	for _, at := range []int{c.turn.end, len(b.Marks) - 1} {
+	for _, at := range []int{c.turn.End, len(b.Marks) - 1} {
 		for server := b.groupSize(); server < b.failure.Servers; server++ {
 			// A replica that lags behind is yet to remove its own copy.
 			if !b.stateAt(server, at).holds(value) && b.hasCopy(b.wholeStateAt(server, at), value, false) {

@@ -8,6 +8,7 @@ import (
 	"go/ast"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -122,8 +123,8 @@ func (c *restoreChecker) findSnapshots() {
 }
 
 // entryAt returns the last turn that a server's applier has begun before a position, or nil.
-func (r *run) entryAt(server, at int) *turn {
-	i, _ := slices.BinarySearchFunc(r.entries[server], at, func(t *turn, at int) int { return t.begin - at })
+func (r *run) entryAt(server, at int) *steps.Turn {
+	i, _ := slices.BinarySearchFunc(r.entries[server], at, func(t *steps.Turn, at int) int { return t.Begin - at })
 	if i == 0 {
 		return nil
 	}
@@ -238,7 +239,7 @@ func (c *restoreChecker) findBootEnd(r *restore) int {
 // wait for the snapshot on applyCh instead.
 func (c *restoreChecker) findBootRestore(r *restore) int {
 	end := c.findBootEnd(r)
-	if c.Last(r.server, r.begin, end, decodes) < 0 {
+	if c.Last(r.server, r.begin, end, steps.Decodes) < 0 {
 		return -1
 	}
 	return end
@@ -251,9 +252,9 @@ func (c *restoreChecker) findRestoringCode(r *restore) (from, to int, ok bool) {
 	}
 	for _, t := range c.entries[r.server] {
 		// With CondInstallSnapshot, Raft saves the snapshot in the middle of the turn that restores it.
-		endsInPeriod := span{r.begin, r.end - 1}.has(t.end)
-		if t.restores() && t.finished && endsInPeriod {
-			return t.begin, t.end, true
+		endsInPeriod := span{r.begin, r.end - 1}.has(t.End)
+		if t.Restores() && t.Finished && endsInPeriod {
+			return t.Begin, t.End, true
 		}
 	}
 	return 0, 0, false
@@ -263,13 +264,13 @@ func (c *restoreChecker) findRestoringCode(r *restore) (from, to int, ok bool) {
 func (c *restoreChecker) goesOnWithout(r *restore) bool {
 	// Entries from before an installed snapshot may still be on their way to the service, but not for long.
 	const maxDelivery = sim.Second
-	return slices.ContainsFunc(c.entries[r.server], func(t *turn) bool {
-		now := c.Time(t.begin)
+	return slices.ContainsFunc(c.entries[r.server], func(t *steps.Turn) bool {
+		now := c.Time(t.Begin)
 		delivered := now > c.Time(r.begin)+maxDelivery && !c.WasFrozen(r.server, now-maxDelivery, now)
-		inPeriod := r.begin < t.begin && t.end < r.end
+		inPeriod := r.begin < t.Begin && t.End < r.end
 		inTime := inPeriod && (r.atBoot || delivered)
-		appliesCommand := t.hasCommand && t.finished
-		return inTime && appliesCommand && c.Last(r.server, r.begin, t.end, decodes) < 0
+		appliesCommand := t.HasCommand && t.Finished
+		return inTime && appliesCommand && c.Last(r.server, r.begin, t.End, steps.Decodes) < 0
 	})
 }
 
@@ -344,11 +345,11 @@ func (b *builder) findSnapshotCode(server, to int, wrongFields []string) []int {
 		end = first[0].at
 	}
 	for _, t := range b.entries[server] {
-		if t.restores() && (span{from + 1, to}).has(t.end) {
-			from, end = t.begin, t.end
+		if t.Restores() && (span{from + 1, to}).has(t.End) {
+			from, end = t.Begin, t.End
 		}
 	}
-	decode := b.Last(server, from, end, decodes)
+	decode := b.Last(server, from, end, steps.Decodes)
 	if decode < 0 {
 		return nil
 	}

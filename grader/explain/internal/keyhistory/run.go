@@ -1,6 +1,6 @@
 package keyhistory
 
-// This file indexes an execution trace by operations, RPCs, turns of goroutines and lives of servers.
+// This file indexes an execution trace by operations, RPCs, changes of state and lives of servers.
 
 import (
 	"bytes"
@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
@@ -24,9 +25,8 @@ type run struct {
 	operations []*operation
 	failed     *operation // the operation that shows the failure, or nil
 	calls      []*call    // the service's RPCs, without Raft's
-	states     []exectrace.State
-	turnOf     map[int]*turn      // by the position of a state: the turn that made it
-	entries    [][]*turn          // by server: the turns of the goroutines that read applyCh
+	states     []steps.Change
+	entries    [][]*steps.Turn    // by server: the turns of the goroutines that read applyCh
 	lives      [][]*life          // by server
 	leads      map[int]bool       // by server: whether it considers itself leader at the end
 	leadsSince map[int]sim.Time   // by server: when it last became the leader
@@ -90,20 +90,6 @@ type call struct {
 	operation                         *operation // nil if a server sent the request
 }
 
-// A turn is a piece of a goroutine's work that gets at most one row. For the goroutine that reads applyCh (the applier),
-// it is the handling of one message. For any other goroutine, it is a series of changes at one instant.
-type turn struct {
-	goroutine  int32
-	begin, end int
-	ofApplier  bool
-	finished   bool // the applier has gone on to its next turn
-
-	// The turn has looked at an ApplyMsg's command, has looked at its snapshot, or has decoded something.
-	hasCommand, hasSnapshot, decodes bool
-}
-
-func (t *turn) restores() bool { return t.hasSnapshot && t.decodes }
-
 // A life is the time from a server's start to its crash.
 type life struct {
 	begin, end int   // end is len(Marks) if the server never crashes
@@ -112,13 +98,13 @@ type life struct {
 
 func newRun(t *exectrace.Trace, f Failure) *run {
 	r := &run{
-		Trace: t, failure: f, states: t.States(), turnOf: map[int]*turn{}, ran: map[int32][]int{}, leads: map[int]bool{},
-		leadsSince: map[int]sim.Time{}, entries: make([][]*turn, f.Servers), lives: make([][]*life, f.Servers),
+		Trace: t, failure: f, ran: map[int32][]int{}, leads: map[int]bool{}, leadsSince: map[int]sim.Time{},
+		lives: make([][]*life, f.Servers),
 	}
 	r.failure.Decode = cached(f.Decode)
 	r.indexMessages()
 	r.indexLives()
-	r.indexTurns()
+	r.indexChanges()
 	r.labelOperations()
 	if f.Property != check.LogSize {
 		r.failed = r.operationByID(cmp.Or(f.Stuck, f.Judged))
@@ -280,71 +266,26 @@ func (r *run) indexLives() {
 	}
 }
 
-// A statementRole tells what a statement does with Raft's messages.
-type statementRole struct{ startsTurn, command, snapshot, decodes bool }
-
-func (r *run) roleOf(s *exectrace.Statement) statementRole {
-	return statementRole{
-		startsTurn: s.Uses("CommandValid", "SnapshotValid") || s.Call("DoOp") != nil || r.ReceivesApplyMsg(s),
-		command:    s.Uses("Command") || s.Call("DoOp") != nil,
-		snapshot:   s.Call("Restore", "ReadSnapshot") != nil || (s.Uses("Snapshot") && s.Call("Snapshot") == nil),
-		decodes:    decodes(s),
-	}
-}
-
 var encoderNames = []string{"Encode", "encode", "Marshal"}
 
 func encodes(s *exectrace.Statement) bool { return s.Call(encoderNames...) != nil }
-func decodes(s *exectrace.Statement) bool { return s.Call("Decode", "Unmarshal") != nil }
 
-func (r *run) indexTurns() {
-	roles := map[*exectrace.Statement]statementRole{}
-	for _, s := range r.Statements {
-		roles[s] = r.roleOf(s)
+// indexChanges fills r.states, r.entries and r.ran.
+func (r *run) indexChanges() {
+	r.states, r.entries = steps.Read(r.Trace)
+	for node := range r.entries {
+		if !r.storesKeys(node) {
+			r.entries[node] = nil
+		}
 	}
-
-	applying := map[int32]*turn{} // by goroutine
-	latest := map[int]*turn{}     // by server: the turn that made its last state
 	for at, m := range r.Marks {
-		server := int(m.Server)
-		t := applying[m.Goroutine]
-		switch m.Kind {
-		case exectrace.Ran:
+		if m.Kind == exectrace.Ran {
 			r.ran[m.Goroutine] = append(r.ran[m.Goroutine], at)
-			role := roles[r.Statement(at)]
-			if role.startsTurn && r.storesKeys(server) {
-				if t != nil {
-					t.finished = true
-				}
-				t = &turn{goroutine: m.Goroutine, begin: at, ofApplier: true}
-				applying[m.Goroutine] = t
-				r.entries[server] = append(r.entries[server], t)
-			}
-			if t != nil {
-				t.end = at
-				t.hasCommand = t.hasCommand || role.command
-				t.hasSnapshot = t.hasSnapshot || role.snapshot
-				t.decodes = t.decodes || role.decodes
-			}
-
-		case exectrace.Wrote:
-			if last := latest[server]; t == nil && r.continues(last, at) {
-				t = last
-			} else if t == nil {
-				t = &turn{goroutine: m.Goroutine, begin: at}
-			}
-			t.end = at
-			r.turnOf[at], latest[server] = t, t
 		}
 	}
 }
 
 // isInTurnOf reports whether the event at a position happens in the goroutine of t. t may be nil.
-func (r *run) isInTurnOf(t *turn, at int) bool {
-	return t != nil && t.goroutine == r.Marks[at].Goroutine
-}
-
-// continues reports whether the goroutine of t goes on at a position, without any time having passed. t may be nil.
-func (r *run) continues(t *turn, at int) bool {
-	return r.isInTurnOf(t, at) && r.Time(t.end) == r.Time(at)
+func (r *run) isInTurnOf(t *steps.Turn, at int) bool {
+	return t != nil && t.Goroutine == r.Marks[at].Goroutine
 }

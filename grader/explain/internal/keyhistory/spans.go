@@ -6,7 +6,7 @@ import (
 	"iter"
 	"math"
 
-	"github.com/raftlab/raftlab/internal/exectrace"
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 )
 
 // A span holds the positions from `from` to `to`, including both.
@@ -48,8 +48,8 @@ func (r *run) deliveriesTo(server int, within span) iter.Seq[*delivery] {
 }
 
 // serviceUpdates lists the states that the servers of the key/value service reach after their starts, in order.
-func (r *run) serviceUpdates() iter.Seq[exectrace.State] {
-	return func(yield func(exectrace.State) bool) {
+func (r *run) serviceUpdates() iter.Seq[steps.Change] {
+	return func(yield func(steps.Change) bool) {
 		for _, st := range r.states {
 			if st.Boot || !r.storesKeys(st.Server) {
 				continue

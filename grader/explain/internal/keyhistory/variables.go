@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/internal/activity"
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/exectrace"
 )
@@ -59,7 +60,7 @@ type version struct {
 	state      state
 	changed    []*variable
 	previous   state
-	turn       *turn // nil for the state with which the server starts
+	turn       *steps.Turn // nil for the state with which the server starts
 }
 
 // followFailure sets the scope to the key or shard that the failure is about, and reports whether there is one.
@@ -258,7 +259,7 @@ func (s *scope) findConfig() {
 			if !isConfig(after) {
 				return !p.Last().IsEntry() // a list or map holds several configurations, not the current one
 			}
-			a := arrival{s.groupOf(st.Server), after.Field("Num").Number, s.turnOf[st.At].ofApplier}
+			a := arrival{s.groupOf(st.Server), after.Field("Num").Number, st.Turn.OfApplier}
 			if !seen[a] && a.number > 0 && !futureName.MatchString(p.LastField()) {
 				seen[a] = true
 				score[p.String()]++
@@ -292,7 +293,7 @@ func (s *scope) followVariables() {
 			v.previous = list[len(list)-1].state
 		}
 		if !st.Boot {
-			v.turn = s.turnOf[st.At]
+			v.turn = st.Turn
 		} else if st.Previous != nil && list[len(list)-1].turn == nil {
 			list = list[:len(list)-1] // a server may register several values with RPC handlers, one after the other
 		}
@@ -318,14 +319,14 @@ func (v *version) set(x *variable, value *exectrace.Value) {
 
 	v.changed = append(v.changed, x)
 	if v.turn != nil {
-		x.byApplier = x.byApplier || v.turn.ofApplier
-		x.byOthers = x.byOthers || !v.turn.ofApplier
+		x.byApplier = x.byApplier || v.turn.OfApplier
+		x.byOthers = x.byOthers || !v.turn.OfApplier
 	}
 }
 
 // compare calls set for each variable in the scope that differs between two states of a server.
 func (s *scope) compare(from, to *exectrace.Value, set func(*variable, *exectrace.Value)) {
-	exectrace.Compare(from, to, func(p exectrace.Path, before, after *exectrace.Value) bool {
+	enters := func(p exectrace.Path, before, after *exectrace.Value) bool {
 		if isConfig(before) || isConfig(after) {
 			if p.String() == s.config {
 				s.compareConfigs(p, before, after, set)
@@ -333,27 +334,22 @@ func (s *scope) compare(from, to *exectrace.Value, set func(*variable, *exectrac
 			return false
 		}
 
-		ofKey, ofShard, elsewhere := s.locate(p)
-		if elsewhere {
-			return false
-		}
-		if after.Is(exectrace.Unread) {
+		_, _, elsewhere := s.locate(p)
+		if !elsewhere && after.Is(exectrace.Unread) {
 			s.unread[p.String()] = true
 		}
-		if !ofKey && !ofShard {
-			return true // the key or the shard may be further down
-		}
+		return !elsewhere
+	}
 
-		isEntry := p.Last().IsEntry()
-		switch {
-		case before.IsScalar() || after.IsScalar():
-			if !equal(before, after) {
-				set(s.variableAt(p, ofKey, false), after)
-			}
-		case isEntry && before == nil:
-			set(s.variableAt(p, ofKey, false), present)
-		case isEntry && after == nil:
-			set(s.variableAt(p, ofKey, false), nil)
+	steps.Compare(from, to, enters, func(d exectrace.Difference) bool {
+		switch ofKey, ofShard, _ := s.locate(d.Path); {
+		case !ofKey && !ofShard: // the key or the shard may be further down
+		case d.Before.IsScalar() || d.After.IsScalar():
+			set(s.variableAt(d.Path, ofKey, false), d.After)
+		case d.Path.Last().IsEntry() && d.Before == nil:
+			set(s.variableAt(d.Path, ofKey, false), present)
+		case d.Path.Last().IsEntry():
+			set(s.variableAt(d.Path, ofKey, false), nil)
 		}
 		return true
 	})
