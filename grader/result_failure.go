@@ -219,6 +219,8 @@ type TimelineEvent struct {
 	// Violation marks the event that violated the property.
 	Violation bool `json:"violation,omitempty"`
 
+	// Step identifies the event, or the first of several. It is absent for a summary, and for the violation.
+	Step StepID `json:"step,omitzero"`
 	// Record is the event's number in the simulator's trace, or 0 if it isn't set. When the grader searches for the
 	// failure's cause, it uses this number to fill in Code, Built and Changes.
 	Record int `json:"record,omitempty"`

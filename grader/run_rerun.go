@@ -20,6 +20,8 @@ type Rerun struct {
 	Watch func(*sim.Record)
 	// Overflow, if not nil, receives the output for which the trace has no room, as records of the kind sim.RecPrint.
 	Overflow func(*sim.Record)
+	// Round, if not nil, receives the start of each round of the test (c.round in Starlark), which has no record.
+	Round func(at sim.Time, number int)
 	// Done ends the run by returning true. It is also called between events, because a server can compute for a long
 	// time without producing one.
 	Done func() bool
@@ -42,6 +44,9 @@ func (p *Program) Rerun(ctx context.Context, r Rerun) int64 {
 		Factory: factory, Watch: []sim.Watcher{&rerunWatcher{r}},
 		Cancelled: func() bool { return r.Done() || ctx.Err() != nil },
 	}
+	if r.Round != nil {
+		config.Recorder = &roundCounter{rerun: r}
+	}
 	// A run that passed, or failed only for Kill, may have continued past violations that the course's tester cannot see.
 	if run.Status == Passed || run.KillAt != 0 {
 		config.Tolerate = p.unseenChecks(t)
@@ -63,3 +68,22 @@ func (w *rerunWatcher) WatchOverflow(r *sim.Record) {
 		w.rerun.Overflow(r)
 	}
 }
+
+// A roundCounter is a script.CallRecorder that reports the rounds which the run doesn't skip.
+type roundCounter struct {
+	rerun Rerun
+	calls int
+}
+
+func (c *roundCounter) Begin(at sim.Time, method string) {
+	if method != "round" {
+		return
+	}
+	c.calls++
+	if only := c.rerun.Run.OnlyRound; (only == 0 || only == c.calls) && !c.rerun.Done() {
+		c.rerun.Round(at, c.calls)
+	}
+}
+
+func (*roundCounter) Line(sim.Time, string) {}
+func (*roundCounter) End(sim.Time)          {}

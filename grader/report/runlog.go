@@ -2,14 +2,13 @@ package report
 
 // This file draws the log of a whole run, with one line for each row:
 //
-//	  0.444 s S2  becomes leader of term 1: role=leader             election.go:88
+//	  0.444 s S2  becomes leader of term 1: role=leader       raft/election.go:88
 //	  1.203 s     partition: S0 S1 | S2
-//	* 1.538 s S0  currentTerm=2 role=candidate votedFor=0     election.go:52,53,54
+//	* 1.538 s S0  currentTerm=2 role=candidate votedFor=0     raft/election.go:52-54
 //	  1.538 s S0  │ a line that the server printed
 
 import (
 	"bufio"
-	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -20,9 +19,12 @@ import (
 	"github.com/raftlab/raftlab/internal/wording"
 )
 
-// logCodeColumn is the column at which a row's source lines begin, unless its text is longer. They then fit into 80
-// columns, and are still near the text in a wide terminal.
-const logCodeColumn = 58
+// logCodeColumn is the column at which a row's source lines begin, unless its text is longer. They are then still near
+// the text in a wide terminal. Long paths begin earlier, to fit into logColumns.
+const (
+	logCodeColumn = 58
+	logColumns    = 80
+)
 
 // asciiLogSymbols replaces the symbols in the rows' own words.
 var asciiLogSymbols = strings.NewReplacer("→", "->", "←", "<-", "↔", "<->", "…", "...")
@@ -31,7 +33,7 @@ var asciiLogSymbols = strings.NewReplacer("→", "->", "←", "<-", "↔", "<->"
 func (r *Report) Log(log *recording.Log) error {
 	w := bufio.NewWriter(r.w)
 	w.WriteString(r.formatLogHeading(log) + "\n")
-	files := r.logFileNames(log)
+	codeColumn := r.findCodeColumn(log)
 	for i := range log.Rows {
 		row := &log.Rows[i]
 		mark, name, nodeStyle := " ", "", r.style.plain
@@ -46,12 +48,25 @@ func (r *Report) Log(log *recording.Log) error {
 		text, textWidth := r.formatLogText(row, log.Servers, nodeStyle)
 		w.WriteString(mark + r.style.dim(start) + nodeStyle(pad(name, 3)) + " " + text)
 		if row.File != "" {
-			gap := max(2, logCodeColumn-len("*"+start+"S10 ")-textWidth)
-			w.WriteString(strings.Repeat(" ", gap) + r.style.dim(files[row.File]+":"+joinLineNumbers(row.Lines)))
+			place := r.withLocalPaths(sanitize(row.File) + ":" + joinLineNumbers(row.Lines))
+			gap := max(2, min(codeColumn, logColumns-width(place))-len("*"+start+"S10 ")-textWidth)
+			w.WriteString(strings.Repeat(" ", gap) + r.style.dim(place))
 		}
 		w.WriteByte('\n')
 	}
 	return w.Flush()
+}
+
+// findCodeColumn returns the column at which the places of a log begin.
+func (r *Report) findCodeColumn(log *recording.Log) int {
+	column, isMeasured := logCodeColumn, map[string]bool{}
+	for i := range log.Rows {
+		if file := log.Rows[i].File; !isMeasured[file] {
+			isMeasured[file] = true
+			column = min(column, logColumns-r.width(sanitize(file)+":123"))
+		}
+	}
+	return column
 }
 
 // formatLogHeading names the run, and explains the symbols that its rows have.
@@ -82,7 +97,10 @@ func (r *Report) formatLogText(row *recording.LogRow, servers int, nodeStyle fun
 		for _, server := range row.Others {
 			names = append(names, check.ShortName(server, servers))
 		}
-		count = r.tr(" (also %s)", "（还有 %s）", strings.Join(names, " "))
+		count = r.tr(" (then %s)", "（随后 %s）", strings.Join(names, " "))
+	}
+	if row.Omitted > 0 {
+		count = r.tr(" (and %d more bytes)", "（还有 %d 字节）", row.Omitted) + count
 	}
 	if row.Kind == recording.OutputRow {
 		return nodeStyle(r.glyph.bar) + " " + r.formatPrintedLine(row.Text.En) + r.style.dim(count), 0
@@ -133,33 +151,20 @@ func (r *Report) formatPrintedLine(line string) string {
 	return safe.String()
 }
 
-// logFileNames returns the name under which the log shows each file. It omits the folder to save room, unless two files
-// have the same name, as server.go does in the packages of a sharded service.
-func (r *Report) logFileNames(log *recording.Log) map[string]string {
-	names, files := map[string]string{}, map[string]int{}
-	for i := range log.Rows {
-		if file := log.Rows[i].File; file != "" && names[file] == "" {
-			names[file] = path.Base(file)
-			files[path.Base(file)]++
-		}
-	}
-	for file, name := range names {
-		if files[name] > 1 {
-			name = file
-		}
-		names[file] = sanitize(name)
-	}
-	return names
-}
-
-// joinLineNumbers lists the line of each change in a row, or just one line if they share it, as in a loop.
+// joinLineNumbers lists the line of each change in a row, as in "52,60" or "52-54". It names just one line if the changes
+// share it, as in a loop.
 func joinLineNumbers(lines []int) string {
 	if distinct := slices.Compact(slices.Clone(lines)); len(distinct) == 1 {
 		lines = distinct
 	}
 	texts := make([]string, len(lines))
+	isRange := len(lines) > 2
 	for i, n := range lines {
 		texts[i] = strconv.Itoa(n)
+		isRange = isRange && n == lines[0]+i
+	}
+	if isRange {
+		return texts[0] + "-" + texts[len(texts)-1]
 	}
 	return strings.Join(texts, ",")
 }

@@ -24,13 +24,14 @@ func TestLogHasOneSafeLineForEachRow(t *testing.T) {
 			Others: []int{0, 2},
 		},
 		{
-			Kind: recording.ChangeRow, Node: 2, Text: i18n.Verbatim("c=\x1b[2J\n1"), File: "rsm/server.go", Lines: []int{6},
+			Kind: recording.ChangeRow, Node: 2, Text: i18n.Verbatim("c=\x1b[2J\n1"), File: "rsm/server.go", Lines: []int{6, 7, 8},
 			IsMarked: true,
 		},
 		{
 			Kind: recording.OutputRow, Time: 12 * sim.Second, Node: 3,
 			Text: i18n.Verbatim("\x1b[31m任期\t2\x1b[2J\x1b]0;title\a\rend"),
 		},
+		{Kind: recording.OutputRow, Time: 12 * sim.Second, Node: 3, Text: i18n.Verbatim("a long li"), Omitted: 2},
 		{
 			Kind: recording.FailureRow, Time: 120 * sim.Second, Node: -1, Text: i18n.New("the test fails", "测试失败"),
 			IsMarked: true,

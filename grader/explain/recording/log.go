@@ -7,8 +7,11 @@ package recording
 // NewLog repeats the run twice. A plain run yields the simulator's records and the output (log_events.go,
 // log_network.go, log_messages.go and log_output.go). A run with an execution trace yields the changes of the variables,
 // with their lines (log_changes.go, log_raft.go and log_service.go). The number of a simulator record orders the rows of
-// both. The list is then made readable: related rows are joined (log_join.go), the evidence of a failure is marked
-// (log_failure.go), and repetitions are collapsed (log_collapse.go).
+// both. The report of a failure adds its rows and marks (log_failure.go). The list is then made readable: related rows are
+// joined (log_join.go), and repetitions are collapsed (log_collapse.go).
+//
+// A joined or collapsed row stands for rows that follow each other directly, so the log never changes their order. Only
+// the row of a log entry also names replicas that apply this entry later, and even that keeps the order of each server.
 //
 // A row states only what happened, in the student's own names for the variables. So it stays true even if the guess
 // about a variable's meaning is wrong.
@@ -35,15 +38,19 @@ type LogRow struct {
 	Kind RowKind
 	Time sim.Time
 	Node int // the server or client, or -1
+	// Step is the step that the row shows, or the first of several. Prints and the log's own notes have none.
+	Step grader.StepID `json:"-"`
 	// Text is untrusted. In an OutputRow, it is a line that the program printed, without the line break.
 	Text i18n.Text
+	// Omitted is the number of bytes that were cut from the end of a long printed line.
+	Omitted int `json:",omitzero"`
 
 	// File and Lines locate the statements that made the changes in Text, in the same order. File is "" if they are
 	// unknown.
 	File  string
 	Lines []int
 
-	// Others lists the servers that made the same change soon after Node, as the replicas of a service do.
+	// Others lists the servers of Node's group that later made the same change for the same log entry.
 	Others []int
 
 	// If Count is above 1, the row stands for that many similar rows, of which the last was at the time Until.
@@ -52,14 +59,28 @@ type LogRow struct {
 
 	// IsMarked is set if the report's explanation of the failure rests on this row.
 	IsMarked bool
+
+	// Parts lists the rows that were joined or collapsed into this one. They have no parts themselves.
+	Parts []LogRow `json:"-"`
 }
+
+// Expand returns the rows that r stands for: its parts, or else r itself.
+func (r *LogRow) Expand() []LogRow {
+	if r.Parts != nil {
+		return r.Parts
+	}
+	return []LogRow{*r}
+}
+
+// absorb adds the rows that `other` stands for to r.Parts. Call it before changing r.
+func (r *LogRow) absorb(other *LogRow) { r.Parts = append(r.Expand(), other.Expand()...) }
 
 // A RowKind classifies a LogRow.
 type RowKind uint8
 
-// The kinds of rows.
+// The kinds of rows. The stored logs of the bug clinic contain these numbers.
 const (
-	FaultRow     RowKind = iota // the test changes the network, or crashes, restarts or freezes a server
+	FaultRow     RowKind = iota // the test begins a round, or interferes with a server, the network or a message
 	EventRow                    // a server does something that the test sees, such as applying a command
 	LeaderRow                   // a server becomes leader
 	ChangeRow                   // variables get new values
@@ -74,7 +95,7 @@ const (
 type LogOptions struct {
 	// Verbose adds every RPC and the changes of all variables, and collapses nothing.
 	Verbose bool
-	// HideLines omits LogRow.File and LogRow.Lines, for a course that wants students to find the faulty lines themselves.
+	// HideLines omits the File, Lines and Parts of each row, for a course whose students must find the faulty lines.
 	HideLines bool
 }
 
@@ -93,14 +114,17 @@ type entry struct {
 
 	// record is the number of the simulator record that the entry shows, and `source` is that record's kind. An entry
 	// without a record, such as a change, has the number of the record before it, and the source 0.
-	record      int
-	source      sim.RecordKind
-	firstRecord int    // for a change of the network, whose `record` is its last one
-	id          uint64 // of a client's operation
+	record int
+	source sim.RecordKind
+	id     uint64 // of a client's operation
 
-	// An entry for applied commands has their texts, and the index of the last one.
-	commands []string
-	index    uint64
+	// index is the log index of an accepted or applied command, or of the command for which a service makes a change.
+	// An entry for several applied commands has their texts, and the index of the last one.
+	index, term uint64
+	commands    []string
+
+	isBookkeeping bool // the test asks a client for something that only the test needs
+	isFromReport  bool // the text is that of a row in the report's history
 
 	// printed is the number of bytes that the node had printed since its start. Only output and changes have it.
 	printed uint64
@@ -109,6 +133,9 @@ type entry struct {
 	isLate  bool     // the message arrives long after it was sent, or for the second time
 	changes []change // the parts of the text of a ChangeRow or a MessageRow
 }
+
+// keepsItsRow reports whether e may not disappear in another row.
+func (e *entry) keepsItsRow() bool { return e.IsMarked || e.isFromReport }
 
 // NewLog repeats a run of the test t, and returns its log. If that run is the one that t.Failure describes, the log marks
 // the evidence, and ends with the failure.
@@ -139,16 +166,20 @@ func NewLog(ctx context.Context, p *grader.Program, t *grader.TestResult, run *g
 	if failure != nil {
 		markEvidence(entries, failure)
 	}
+	entries = slices.DeleteFunc(entries, func(e entry) bool { return e.isBookkeeping && !e.IsMarked })
 	entries, hidden := selectMessages(entries, seen.messageFilter(o.Verbose), traced.senders)
+	if seen.subject == aboutRaft {
+		entries = joinObservations(entries)
+	}
+	if failure != nil {
+		entries = seen.addFailure(entries, failure, o.Verbose)
+	}
 	if seen.subject == aboutService && !o.Verbose {
-		entries = joinReplicas(entries)
+		entries = joinReplicas(entries, seen.groupOf)
 	}
 	entries = joinSteps(entries)
-	if failure != nil {
-		entries = addFailure(entries, failure)
-	}
 	if !o.Verbose {
-		entries = addQuietPeriods(collapse(entries), hidden, seen.now)
+		entries = addQuietPeriods(collapse(collapseBursts(entries, test.Servers)), hidden, seen.now)
 	}
 	if run.Status == grader.Passed {
 		passes := LogRow{Kind: NoteRow, Time: seen.now, Node: -1, Text: i18n.New("the test passes", "测试通过")}
@@ -158,7 +189,7 @@ func NewLog(ctx context.Context, p *grader.Program, t *grader.TestResult, run *g
 	log := &Log{Test: t.Part + "/" + t.Name, Seed: run.Seed, Servers: test.Servers, Rows: make([]LogRow, len(entries))}
 	for i, e := range entries {
 		if o.HideLines {
-			e.File, e.Lines = "", nil
+			e.File, e.Lines, e.Parts = "", nil, nil
 		}
 		log.Rows[i] = e.LogRow
 	}

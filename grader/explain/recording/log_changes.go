@@ -24,19 +24,21 @@ type change struct {
 	meaning     meaning
 	// digest is a hash of a service's new values. It tells changes apart whose texts omit the part that differs.
 	digest uint64
+	paths  []string // of those values
 	// isIncrement is set if a counter grows by 1: the term in each election, or a number in each request of a client.
 	isIncrement bool
 	// isInitial is set for a value with which a server starts.
 	isInitial bool
 }
 
-// A meaning tells which result of GetState a variable probably stands for.
+// A meaning tells which result of GetState a variable probably stands for, or that entries are appended to the log.
 type meaning uint8
 
 const (
 	isOther meaning = iota
 	isTerm
 	isRole
+	isAppend
 )
 
 // A sourceLine is a line of the student's code.
@@ -132,7 +134,10 @@ func (c *traceReader) readSenders() {
 // add adds the change at a position of the trace. `by` is the position of the statement that made it, or -1.
 func (c *traceReader) add(at int, printed uint64, what change, by int) *entry {
 	e := entry{
-		LogRow: LogRow{Kind: ChangeRow, Time: c.trace.Time(at), Node: int(c.trace.Marks[at].Server), Text: what.text},
+		LogRow: LogRow{
+			Kind: ChangeRow, Time: c.trace.Time(at), Node: int(c.trace.Marks[at].Server), Step: c.trace.StepAt(at),
+			Text: what.text,
+		},
 		record: c.trace.RecordBefore(at), printed: printed, changes: []change{what},
 	}
 

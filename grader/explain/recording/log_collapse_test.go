@@ -28,14 +28,20 @@ func TestRepetitionsCollapse(t *testing.T) {
 	for letters, want := range map[string]string{
 		"aaa":        "a3",
 		"abba":       "abba",
-		"ababbaab":   "a4b4",
+		"ababbaab":   "ab(6)",
+		"aaaabbb":    "a4b3",
+		"aaabaabab":  "a3b(5)",
 		"aaaxaaa":    "a3xa3",
 		"aaxa":       "aaxa",
 		"aXaXaX":     "aXaXaX",
-		"abababxaaa": "a3b3xa3",
+		"abababxaaa": "ab(4)xa3",
 	} {
 		var got strings.Builder
 		for _, e := range collapse(entriesOf(letters)) {
+			if e.Kind == NoteRow {
+				fmt.Fprintf(&got, "(%d)", len(e.Parts))
+				continue
+			}
 			got.WriteString(e.Text.En)
 			if e.Count > 1 {
 				fmt.Fprint(&got, e.Count)
@@ -47,7 +53,7 @@ func TestRepetitionsCollapse(t *testing.T) {
 	}
 }
 
-func TestCollapsingLosesNoRowAndMovesNonePastAnother(t *testing.T) {
+func TestCollapsingKeepsEachRowInItsPlace(t *testing.T) {
 	for seed := range uint64(500) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		letters := make([]byte, random.IntN(60))
@@ -55,21 +61,50 @@ func TestCollapsingLosesNoRowAndMovesNonePastAnother(t *testing.T) {
 			letters[i] = "aaaaaaaabbbbbbccdX"[random.IntN(18)]
 		}
 
-		want, got := map[string]int{}, map[string]int{}
-		for _, letter := range letters {
-			want[string(letter)]++
-		}
-		var coveredUntil sim.Time = -1
-		for _, e := range collapse(entriesOf(string(letters))) {
-			got[e.Text.En] += max(1, e.Count)
-			if e.Count <= 1 && e.Time < coveredUntil {
-				t.Fatalf("seed %d: in %s, a repetition spans the single row at %v", seed, letters, e.Time)
+		entries := entriesOf(string(letters))
+		var want, got []LogRow
+		for i := range entries {
+			if letters[i] == 'b' && seed%2 == 0 {
+				entries[i].changes = []change{{isIncrement: true}}
 			}
-			coveredUntil = max(coveredUntil, e.Until)
+			want = append(want, entries[i].LogRow)
+		}
+		for _, e := range collapse(entries) {
+			got = append(got, e.Expand()...)
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("seed %d: the rows of %s (-want +got):\n%s", seed, letters, diff)
 		}
+	}
+}
+
+func TestABurstOfCommandsHasOneRow(t *testing.T) {
+	var entries []entry
+	appendOn := func(server, length int) {
+		what := change{name: "log", value: fmt.Sprint(length), meaning: isAppend}
+		row := LogRow{Kind: ChangeRow, Node: server, Text: i18n.Verbatim("append")}
+		entries = append(entries, entry{LogRow: row, changes: []change{what}})
+	}
+	start := func(from, to int) {
+		for index := from; index <= to; index++ {
+			appendOn(1, index+1)
+			row := LogRow{Kind: EventRow, Node: 1, Text: i18n.Verbatim("start")}
+			entries = append(entries, entry{LogRow: row, source: sim.RecRespond, index: uint64(index), term: 2})
+		}
+	}
+	start(1, 3)
+	entries = append(entries, entriesOf("X")...)
+	start(4, 5)
+	entries = append(entries, entriesOf("X")...)
+	start(6, 9)
+	appendOn(0, 8)
+
+	want := []string{
+		"Start ×3 up to index 3, term 2, len(log)=4 (until 0.000 s)", "X", "append", "start", "append", "start", "X",
+		"S0 len(log)=8; S1 Start ×4 up to index 9, term 2, len(log)=10 (until 0.000 s)",
+	}
+	if diff := cmp.Diff(want, texts(collapseBursts(entries, 3))); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 

@@ -3,12 +3,14 @@ package recording
 // This file repeats the run without an execution trace, and turns the simulator's records into entries.
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
+	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
@@ -28,9 +30,12 @@ type repetition struct {
 func (r *repetition) watch(ctx context.Context) *collector {
 	c := newCollector(r.test.Servers, r.test.Clients, timeline.MessagesOf(r.program))
 	c.end, c.firstStudentLine = r.end, r.program.FirstStudentLine
+	c.groupSize = cmp.Or(r.test.Config.GroupSize, r.test.Servers)
+	c.network.setDelays(-1, -1, cmp.Or(r.test.Link, sim.Reliable))
+	c.hasResults = findResults(tracer.Parse(r.program.Sources()))
 	r.program.Rerun(ctx, grader.Rerun{
 		Test: r.test, Run: r.run, NeedsWholeRun: true,
-		Watch: c.watch, Overflow: c.addOutput, Done: func() bool { return c.hasEnded },
+		Watch: c.watch, Overflow: c.addOutput, Round: c.addRound, Done: func() bool { return c.hasEnded },
 		Wrap: func(servers sim.Factory, _ func() int64) sim.Factory { return host.WithWholeOutput(servers) },
 	})
 	c.finish()
@@ -39,10 +44,12 @@ func (r *repetition) watch(ctx context.Context) *collector {
 
 // A collector builds entries from the records of a run.
 type collector struct {
-	servers  int
+	servers, groupSize int
+
 	now, end sim.Time
 	hasEnded bool
-	records  int // the number of records so far
+	records  int   // the number of records so far
+	inputs   []int // the numbers of the records with which a node begins to handle an event
 	entries  []entry
 	subject  subject
 
@@ -57,6 +64,8 @@ type collector struct {
 	output  output
 	decoder *timeline.Messages
 	sent    map[uint64]*message // by ID
+
+	operations
 }
 
 func newCollector(servers, clients int, decoder *timeline.Messages) *collector {
@@ -66,10 +75,19 @@ func newCollector(servers, clients int, decoder *timeline.Messages) *collector {
 	}
 	return &collector{
 		subject: about,
-		servers: servers, end: sim.Never, timeline: timeline.New(servers, clients),
+		servers: servers, groupSize: servers, end: sim.Never, timeline: timeline.New(servers, clients),
 		network: newNetwork(servers, nodes), output: output{nodes: make([]nodeOutput, nodes)},
 		decoder: decoder, sent: map[uint64]*message{},
+		operations: operations{calls: map[uint64]call{}, lastAnswer: make([]int, nodes)},
 	}
+}
+
+// groupOf returns the index of a server's Raft group, or -1 for a client.
+func (c *collector) groupOf(node int) int {
+	if node >= c.servers {
+		return -1
+	}
+	return node / c.groupSize
 }
 
 func (c *collector) watch(r *sim.Record) {
@@ -84,10 +102,14 @@ func (c *collector) watch(r *sim.Record) {
 	if !c.network.continues(r) {
 		c.flushNetwork()
 	}
+	if r.Kind <= sim.RecRequest {
+		c.inputs = append(c.inputs, c.records)
+	}
+	c.network.watchNode(r)
 	switch r.Kind {
 	case sim.RecCut, sim.RecHeal, sim.RecLink, sim.RecArm:
 		c.network.watch(r, c.records)
-	case sim.RecSend, sim.RecReceive, sim.RecDrop:
+	case sim.RecSend, sim.RecReceive, sim.RecDrop, sim.RecDup:
 		c.watchMessage(r)
 	case sim.RecPrint:
 		c.addOutput(r)
@@ -98,11 +120,8 @@ func (c *collector) watch(r *sim.Record) {
 		c.output.dropTraceback(r)
 		c.addEvent(r)
 		c.entries[len(c.entries)-1].setPlace(c.firstStudentLine(string(r.Data)))
-	case sim.RecInvoke:
-		if r.Name == "acquire" {
-			c.subject = aboutLock
-		}
-		c.addEvent(r)
+	case sim.RecInvoke, sim.RecReturn, sim.RecRespond:
+		c.watchOperation(r)
 	case sim.RecNote:
 		c.addPause(r)
 		c.addEvent(r)
@@ -122,14 +141,26 @@ func (c *collector) addEvent(r *sim.Record) {
 	var events []grader.TimelineEvent
 	events, c.read = c.timeline.Since(c.read, nil)
 	for _, event := range events {
-		e := entry{
-			LogRow: LogRow{Kind: kindOf(r), Time: r.T, Node: event.Server, Text: event.What},
-			record: c.records, source: r.Kind, id: r.ID,
-		}
+		e := c.entryFor(r, kindOf(r), event.What)
+		e.Node, e.id, e.index, e.term = event.Server, r.ID, r.Index, r.Term
 		if r.Kind == sim.RecApply {
-			e.commands, e.index = []string{timeline.FormatCommand(r.Data)}, r.Index
+			e.commands = []string{timeline.FormatCommand(r.Data)}
 		}
 		c.entries = append(c.entries, e)
+	}
+}
+
+// entryFor returns an entry for the current record.
+func (c *collector) entryFor(r *sim.Record, kind RowKind, text i18n.Text) entry {
+	row := LogRow{Kind: kind, Time: r.T, Node: r.Node, Step: grader.StepID{Record: c.records}, Text: text}
+	return entry{LogRow: row, record: c.records, source: r.Kind}
+}
+
+func (c *collector) addRound(at sim.Time, number int) {
+	if at <= c.end {
+		c.flushNetwork()
+		row := LogRow{Kind: FaultRow, Time: at, Node: -1, Text: i18n.Sprintf("round %d begins", "第 %d 轮开始", number)}
+		c.entries = append(c.entries, entry{LogRow: row, record: c.records})
 	}
 }
 
@@ -141,10 +172,10 @@ func (c *collector) addPause(r *sim.Record) {
 	}
 
 	text := i18n.Sprintf("a goroutine is paused for up to %s", "一个 goroutine 被暂停，至多 %s", wording.Milliseconds(length))
-	row := LogRow{Kind: FaultRow, Time: r.T, Node: r.Node, Text: text}
-	row.setPlace(c.firstStudentLine(stack))
-	if row.File != "" { // otherwise, the goroutine belongs to the kit
-		c.entries = append(c.entries, entry{LogRow: row, record: c.records, source: r.Kind})
+	e := c.entryFor(r, FaultRow, text)
+	e.setPlace(c.firstStudentLine(stack))
+	if e.File != "" { // otherwise, the goroutine belongs to the kit
+		c.entries = append(c.entries, e)
 	}
 }
 
@@ -174,5 +205,8 @@ func (c *collector) flushNetwork() { c.entries = append(c.entries, c.network.flu
 
 func (c *collector) finish() {
 	c.flushNetwork()
+	for _, m := range c.sent {
+		c.checkDelay(m)
+	}
 	c.entries = c.output.finish(c.entries)
 }

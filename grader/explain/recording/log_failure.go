@@ -1,8 +1,10 @@
 package recording
 
-// This file connects the log of a failed run with its report.
+// This file connects the log of a failed run with its report, by the IDs of the steps. A failure that an older release
+// has stored lacks most IDs. Its causes and its history still get rows, which then follow the other rows of their time.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
@@ -10,34 +12,12 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// A moment is a step of a node.
-type moment struct {
-	time sim.Time
-	node int
-}
-
-// markEvidence marks the entries that the report of f refers to: the events of its explanation, the client operations
-// that it lists, the changes in the history of a key, and the step of the cause.
+// markEvidence marks the entries of the events and operations that the report of f lists.
 func markEvidence(entries []entry, f *grader.Failure) {
-	records, moments := map[int]bool{}, map[moment]bool{}
-	for _, s := range f.Steps {
-		if s.Record > 0 {
-			records[s.Record] = true
-		} else {
-			moments[moment{s.Time, s.Server}] = true
-		}
-	}
+	events := f.Steps
 	if f.KeyHistory != nil {
-		for _, row := range f.KeyHistory.Rows {
-			if !row.Minor {
-				moments[moment{row.Time, row.Server}] = true
-			}
-		}
+		events = nil // the report shows the history instead
 	}
-	if f.Cause != nil && f.Cause.Kind != "" {
-		moments[moment{f.Cause.Time, f.Cause.Server}] = true
-	}
-
 	operations := map[uint64]bool{f.JudgedOperation: true, f.StuckOperation: true}
 	for _, o := range f.History {
 		operations[o.ID] = true
@@ -45,33 +25,109 @@ func markEvidence(entries []entry, f *grader.Failure) {
 	delete(operations, 0) // stands for none
 
 	for i := range entries {
-		switch e := &entries[i]; {
-		case e.Kind == OutputRow, e.Kind == NoteRow:
-		case e.Kind == ChangeRow:
-			e.IsMarked = moments[moment{e.Time, e.Node}]
-		case e.Kind == OperationRow:
-			e.IsMarked = operations[e.id] || records[e.record]
-		case e.Kind == FaultRow && e.Node < 0: // the row stands for many records
-			e.IsMarked = slices.ContainsFunc(f.Steps, func(s grader.TimelineEvent) bool {
-				return s.Record > 0 && e.firstRecord <= s.Record && s.Record <= e.record
-			})
-		default:
-			e.IsMarked = records[e.record]
+		e := &entries[i]
+		first := e.record
+		if e.Kind == FaultRow { // a change of the network takes many records
+			first = e.Step.Record
 		}
+		isShown := func(s grader.TimelineEvent) bool {
+			record := cmp.Or(s.Step.Record, s.Record)
+			return record > 0 && first <= record && record <= e.record
+		}
+		isOfRecord := e.Step.IsKnown() && e.Kind != ChangeRow
+		e.IsMarked = (isOfRecord && slices.ContainsFunc(events, isShown)) || (e.Kind == OperationRow && operations[e.id])
 	}
 }
 
-// addFailure adds a row for the cause after the step in which it happened, and ends the log with the failed check.
-func addFailure(entries []entry, f *grader.Failure) []entry {
-	if c := f.Cause; c != nil && !c.What.IsZero() {
-		cause := entry{LogRow: LogRow{Kind: FailureRow, Time: min(c.Time, f.Time), Node: c.Server, Text: c.What, IsMarked: true}}
-		at := slices.IndexFunc(entries, func(e entry) bool { return e.Time > cause.Time })
-		if at < 0 {
-			at = len(entries)
+// addFailure adds the rows of the history and of the causes, and ends the log with the failed check.
+func (c *collector) addFailure(entries []entry, f *grader.Failure, verbose bool) []entry {
+	if f.KeyHistory != nil {
+		for _, row := range f.KeyHistory.Rows {
+			entries = c.addHistoryRow(entries, row, !row.Minor || verbose)
 		}
-		entries = slices.Insert(entries, at, cause)
+	}
+
+	for _, cause := range f.Causes() {
+		row := LogRow{
+			Kind: FailureRow, Time: min(cause.Time, f.Time), Node: cause.Server, Step: cause.Step, Text: cause.What,
+			IsMarked: true,
+		}
+		at := indexAfter(entries, &row)
+		c.markChangesUpTo(entries[:at], &row)
+		if !cause.What.IsZero() {
+			entries = slices.Insert(entries, at, entry{LogRow: row, record: row.Step.Record})
+		}
 	}
 
 	text := i18n.Sprintf("the test fails: %v", "测试失败：%v", f.Message)
 	return append(entries, entry{LogRow: LogRow{Kind: FailureRow, Time: f.Time, Node: -1, Text: text, IsMarked: true}})
+}
+
+// indexAfter returns the index of the first entry that happens after a row.
+func indexAfter(entries []entry, row *LogRow) int {
+	at := slices.IndexFunc(entries, func(e entry) bool {
+		id := row.Step
+		if e.Time != row.Time || !id.IsKnown() {
+			return e.Time > row.Time
+		}
+		countsAlike := id.Nth == 0 || id.InService == e.Step.InService
+		return e.record > id.Record || (e.Step.Record == id.Record && countsAlike && e.Step.Nth > id.Nth)
+	})
+	if at < 0 {
+		return len(entries)
+	}
+	return at
+}
+
+// markChangesUpTo marks the changes that a server has made up to a cause, while it handles the same event.
+func (c *collector) markChangesUpTo(before []entry, cause *LogRow) {
+	n, _ := slices.BinarySearch(c.inputs, cause.Step.Record+1)
+	if n == 0 || !cause.Step.IsKnown() {
+		return
+	}
+	for i := range before {
+		if e := &before[i]; e.Kind == ChangeRow && e.Node == cause.Node && e.record >= c.inputs[n-1] {
+			e.IsMarked = true
+		}
+	}
+}
+
+// addHistoryRow adds a row of the report's history, in its words. If the log has its own row for the same fact, it
+// replaces the text of that row.
+func (c *collector) addHistoryRow(entries []entry, h grader.KeyRow, isMarked bool) []entry {
+	row := LogRow{Kind: EventRow, Time: h.Time, Node: h.Server, Step: h.Step, Text: h.What, IsMarked: isMarked}
+	if len(h.Lines) == 1 { // more lines are a quoted path
+		row.File, row.Lines = h.Lines[0].File, []int{h.Lines[0].Line}
+	}
+
+	for i := range slices.Backward(entries) {
+		e := &entries[i]
+		if e.Step != h.Step || !h.Step.IsKnown() || e.isFromReport {
+			continue
+		}
+		if e.isToldBy(&h) {
+			e.Text, e.isFromReport, e.IsMarked = h.What, true, e.IsMarked || isMarked
+			if e.File == "" {
+				e.File, e.Lines = row.File, row.Lines
+			}
+			return entries
+		}
+		if e.message != nil { // the log shows that the message is late or lost
+			e.IsMarked = e.IsMarked || isMarked
+		}
+	}
+
+	if h.Server < c.servers { // the text may be about the whole group
+		row.Text = i18n.Sprintf("%v: %v", "%v：%v", h.Who, h.What)
+	}
+	return slices.Insert(entries, indexAfter(entries, &row), entry{LogRow: row, record: h.Step.Record, isFromReport: true})
+}
+
+// isToldBy reports whether a row of a history says all that e says. Both must be of the same step.
+func (e *entry) isToldBy(h *grader.KeyRow) bool {
+	if e.Kind == ChangeRow {
+		isLeftOut := func(path string) bool { return !slices.Contains(h.Variables, path) }
+		return h.Variables != nil && e.changes[0].paths != nil && !slices.ContainsFunc(e.changes[0].paths, isLeftOut)
+	}
+	return e.Kind == OperationRow && e.Node == h.Server && e.source == sim.RecReturn
 }

@@ -1,7 +1,8 @@
 package recording
 
 // This file joins related rows. A candidate's new term, role and vote share a row, because they are of one step,
-// in which a server handles one event. And the replicas of a service share the row of a change that they all make.
+// in which a server handles one event. And the replicas of a service share the row of a change that they all make
+// for one log entry.
 
 import (
 	"fmt"
@@ -19,7 +20,7 @@ const maxJoinedWidth = 42
 func joinSteps(entries []entry) []entry {
 	joined := entries[:0]
 	for _, e := range entries {
-		if !joinTo(currentStep(joined, &e), &e) {
+		if step := currentStep(joined, &e); len(step) == 0 || !joinTo(&step[len(step)-1], &e) {
 			joined = append(joined, e)
 		}
 	}
@@ -37,22 +38,16 @@ func currentStep(entries []entry, e *entry) []entry {
 	return entries[first:]
 }
 
-// joinTo adds e to one of the earlier entries of its step, and reports whether it did.
-func joinTo(step []entry, e *entry) bool {
-	if len(step) == 0 {
-		return false
-	}
-	last := &step[len(step)-1]
-
+// joinTo adds e to the entry before it, and reports whether it did.
+func joinTo(last, e *entry) bool {
 	switch {
 	case e.Kind == ChangeRow && last.Kind == ChangeRow && canJoin(last, e):
+		last.absorb(&e.LogRow)
 		last.Text = last.Text.Add(i18n.Verbatim(" ")).Add(e.Text)
 		last.Lines = append(last.Lines, e.Lines...)
 		last.changes = append(last.changes, e.changes...)
 		last.IsMarked = last.IsMarked || e.IsMarked
 		return true
-	case e.source == sim.RecObserve:
-		return joinObservation(step, e)
 	case e.source == sim.RecApply && last.source == sim.RecApply:
 		return joinCommands(last, e)
 	}
@@ -62,13 +57,23 @@ func joinTo(step []entry, e *entry) bool {
 func canJoin(a, b *entry) bool {
 	next := b.changes[0]
 	isOverwrite := slices.ContainsFunc(a.changes, func(c change) bool { return c.name == next.name })
-	if isOverwrite || !slices.Equal(a.Others, b.Others) {
+	if isOverwrite || a.isFromReport || b.isFromReport || a.index != b.index || !slices.Equal(a.Others, b.Others) {
 		return false
 	}
 	if a.changes[0].isInitial || next.isInitial {
 		return a.changes[0].isInitial == next.isInitial // these rows have no lines, and so more room
 	}
 	return a.File == b.File && wording.Width(a.Text.En+" "+b.Text.En) <= maxJoinedWidth
+}
+
+func joinObservations(entries []entry) []entry {
+	kept := entries[:0]
+	for _, e := range entries {
+		if e.source != sim.RecObserve || !joinObservation(currentStep(kept, &e), &e) {
+			kept = append(kept, e)
+		}
+	}
+	return kept
 }
 
 // joinObservation handles a new result of GetState, which the grader calls after each step. If the step has a change of
@@ -97,6 +102,7 @@ func joinCommands(last, e *entry) bool {
 	if e.index != last.index+1 || last.IsMarked || e.IsMarked {
 		return false
 	}
+	last.absorb(&e.LogRow)
 	last.index = e.index
 	last.commands = append(last.commands, e.commands...)
 
@@ -110,38 +116,37 @@ func joinCommands(last, e *entry) bool {
 	return true
 }
 
-// replicaDelay is the time within which a change counts as a replica's copy of another. A follower learns of a commit
-// with the next heartbeat at the latest.
-const replicaDelay = 200 * sim.Millisecond
-
-// joinReplicas removes the changes that repeat an earlier one of another server, and adds their servers to that row. A
-// server that goes its own way then stands out. No change moves past one of the test's faults.
-func joinReplicas(entries []entry) []entry {
+// joinReplicas removes each change that another server of the group has already made for the same log entry, and adds
+// its server to that row. A server that goes its own way then stands out. A change never moves past another row of its
+// own server, nor past a crash, a change of the network or the start of a round.
+func joinReplicas(entries []entry, groupOf func(node int) int) []entry {
+	type key struct {
+		group         int
+		index, digest uint64
+		code          string
+	}
 	kept := entries[:0]
-	originals := map[string][]int{} // the indexes in `kept` of the recent changes, by value and line
+	originals := map[key][]int{} // indexes into `kept`
+	firstFree := map[int]int{}   // by node: the index after its last row
 	for _, e := range entries {
-		if e.Kind == FaultRow {
+		if e.Kind == FaultRow && e.message == nil {
 			clear(originals)
 		}
-		if e.Kind != ChangeRow {
-			kept = append(kept, e)
-			continue
+		if e.Kind == ChangeRow && e.index > 0 {
+			k := key{groupOf(e.Node), e.index, e.changes[0].digest, fmt.Sprint(e.File, e.Lines)}
+			i := slices.IndexFunc(originals[k], func(i int) bool { return i >= firstFree[e.Node] })
+			if i >= 0 && !e.keepsItsRow() {
+				original := &kept[originals[k][i]]
+				original.absorb(&e.LogRow)
+				original.Others = append(original.Others, e.Node)
+				slices.Sort(original.Others)
+				firstFree[e.Node] = originals[k][i] + 1
+				continue
+			}
+			originals[k] = append(originals[k], len(kept))
 		}
-
-		key := fmt.Sprint(e.changes[0].digest, e.File, e.Lines)
-		recent := slices.DeleteFunc(originals[key], func(i int) bool { return e.Time-kept[i].Time > replicaDelay })
-		i := slices.IndexFunc(recent, func(i int) bool {
-			return kept[i].Node != e.Node && !slices.Contains(kept[i].Others, e.Node)
-		})
-		if i >= 0 && !e.IsMarked {
-			original := &kept[recent[i]]
-			original.Others = append(original.Others, e.Node)
-			slices.Sort(original.Others)
-		} else {
-			recent = append(recent, len(kept))
-			kept = append(kept, e)
-		}
-		originals[key] = recent
+		kept = append(kept, e)
+		firstFree[e.Node] = len(kept)
 	}
 	return kept
 }

@@ -19,15 +19,24 @@ import (
 
 // A message is a request or a reply. Most are never shown, so it is decoded on demand.
 type message struct {
-	time                sim.Time
-	from, to            string // such as "S1"
-	method              string
-	body                []byte
-	decoder             *timeline.Messages
-	isReply, isToClient bool
+	time     sim.Time
+	from, to string // such as "S1"
+	method   string
+	body     []byte
+	decoder  *timeline.Messages
+	isReply  bool
+
+	// isOfService is set if the message leaves or enters a Raft group, unlike Raft's own messages.
+	isOfService bool
+	// isHopeless is set if the link is cut or the receiver is down when the message is sent. Those faults have rows.
+	isHopeless bool
+
+	link [2]int   // the sender and the receiver
+	due  sim.Time // the latest time at which the link's setting delivers the message; sim.Never once its fate is known
 
 	hasArrived, isLost bool
-	isShown            bool // the log has a row for its sending
+	// The test has delayed, dropped or repeated this very message.
+	isDelayed, isDropped, isRepeated bool
 }
 
 // lateAfter is the delay from which the arrival of a message gets a row. The course's unreliable network delivers most
@@ -35,12 +44,15 @@ type message struct {
 const lateAfter = 30 * sim.Millisecond
 
 func (c *collector) watchMessage(r *sim.Record) {
-	e := entry{LogRow: LogRow{Kind: MessageRow, Time: r.T, Node: r.Node}, record: c.records, source: r.Kind}
+	e := c.entryFor(r, MessageRow, i18n.Text{})
 	if r.Kind == sim.RecSend {
 		e.message = &message{
 			time: r.T, from: check.ShortName(r.Node, c.servers), to: check.ShortName(r.Peer, c.servers),
 			method: r.Name, body: r.Data, decoder: c.decoder,
-			isReply: exectrace.IsReply(r), isToClient: r.Peer >= c.servers,
+			isReply:     exectrace.IsReply(r),
+			isOfService: c.groupOf(r.Node) != c.groupOf(r.Peer),
+			isHopeless:  c.network.isCut[r.Node][r.Peer] || c.network.isDown[r.Peer],
+			link:        [2]int{r.Node, r.Peer}, due: r.T + c.network.longest[r.Node][r.Peer],
 		}
 		c.sent[r.ID] = e.message
 		c.entries = append(c.entries, e)
@@ -48,35 +60,57 @@ func (c *collector) watchMessage(r *sim.Record) {
 	}
 
 	m := c.sent[r.ID]
-	if m == nil {
-		return // the test made the message
-	}
-	if r.Kind == sim.RecDrop {
+	switch {
+	case m == nil: // the test made the message
+	case r.Kind == sim.RecDup: // the network makes its own copies at once
+		m.isRepeated = m.isRepeated || r.T > m.time
+	case r.Kind == sim.RecDrop:
 		// The network can duplicate a message, which is lost only if no copy arrives.
+		c.checkDelay(m)
 		m.isLost = !m.hasArrived
-		return
+		m.isDropped = m.isLost && r.Name == sim.DropAsked
+		m.isHopeless = m.isHopeless || r.Name == sim.DropStale
+	default:
+		c.checkDelay(m)
+		e.message, e.isLate = m, m.hasArrived || m.isDelayed || r.T-m.time >= lateAfter
+		c.entries = append(c.entries, e)
+		m.hasArrived, m.isLost = true, false
 	}
-	e.message, e.isLate = m, m.hasArrived || r.T-m.time >= lateAfter
-	c.entries = append(c.entries, e)
-	m.hasArrived, m.isLost = true, false
 }
 
-// messageFilter returns a function that reports whether the log shows an entry of the kind Message. It must be called in
-// the order of the log.
+// checkDelay is called when a message arrives or is dropped, and when the run ends. No record says that the test delays
+// a message, but nothing else keeps it in flight for longer than its link allows.
+func (c *collector) checkDelay(m *message) {
+	// A test of Raft holds back hundreds of heartbeats at once, for which the row of that fault is enough.
+	if c.now > m.due && (m.isOfService || !c.network.mayHold[m.link[0]][m.link[1]]) {
+		m.isDelayed = true
+	}
+	m.due = sim.Never
+}
+
+// isFault reports whether an entry of a message shows that the test interferes with it.
+func (e *entry) isFault() bool {
+	if e.source == sim.RecSend {
+		return e.message.isDelayed || e.message.isDropped
+	}
+	return e.isLate && (e.message.isDelayed || e.message.isRepeated)
+}
+
+// messageFilter returns a function that reports whether the log shows an entry of the kind MessageRow.
 func (c *collector) messageFilter(verbose bool) func(*entry) bool {
 	return func(e *entry) bool {
 		isSend, m := e.source == sim.RecSend, e.message
 		switch {
-		case e.IsMarked:
+		case e.IsMarked, e.isFault():
+			return true
+		case c.subject == aboutLock && e.Node >= c.servers: // a lock runs only in the clients
 			return true
 		case verbose:
 			return isSend || e.isLate
-		case c.subject != aboutLock:
+		case !m.isOfService: // Raft is made for an unreliable network, and has far more messages
 			return false
-		case e.Node >= c.servers: // a client sends a request, or receives a reply
-			return !m.isShown || e.isLate
 		}
-		return isSend && m.isLost && m.isToClient
+		return e.isLate || (isSend && m.isLost && !m.isHopeless)
 	}
 }
 
@@ -97,9 +131,11 @@ func selectMessages(
 		}
 
 		if e.Kind == MessageRow {
-			m.isShown = true
 			e.changes = append([]change{{text: m.describe(&e)}}, m.fields()...)
 			e.Text = joinTexts(e.changes)
+			if e.isFault() {
+				e.Kind = FaultRow
+			}
 		}
 		if isRequest {
 			key := [2]string{m.from, m.method}
@@ -137,6 +173,12 @@ func (m *message) describe(e *entry) i18n.Text {
 		return i18n.Sprintf("← %s %v (sent at %s)", "← %s %v（发送于 %s）", m.from, name, wording.Milliseconds(m.time))
 	case e.source == sim.RecReceive:
 		return i18n.Verbatim("← " + m.from + " ").Add(name)
+	case m.isDelayed && m.isLost:
+		return i18n.Sprintf("→ %s %v (delayed by the test, then lost)", "→ %s %v（被测试延迟，随后丢失）", m.to, name)
+	case m.isDelayed:
+		return i18n.Sprintf("→ %s %v (delayed by the test)", "→ %s %v（被测试延迟）", m.to, name)
+	case m.isDropped:
+		return i18n.Sprintf("→ %s %v (dropped by the test)", "→ %s %v（被测试丢弃）", m.to, name)
 	case m.isLost:
 		return i18n.Sprintf("→ %s %v (lost)", "→ %s %v（丢失）", m.to, name)
 	}

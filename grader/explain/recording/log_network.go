@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -19,6 +20,11 @@ type network struct {
 	servers int
 	isCut   [][]bool  // by sender and receiver
 	shown   i18n.Text // the latest description of the cuts
+
+	longest [][]sim.Time // by sender and receiver: the longest delay that the link's setting allows
+	isDown  []bool       // by node
+	// mayHold is set, by sender and receiver, once a row has said that messages are held back or that the receiver is frozen.
+	mayHold [][]bool
 
 	time        sim.Time
 	first, last int           // the numbers of the gathered records
@@ -35,9 +41,11 @@ type linkSetting struct {
 var heldBack = i18n.New("some messages are held back", "部分消息被暂时扣住")
 
 func newNetwork(servers, nodes int) network {
-	n := network{servers: servers, isCut: make([][]bool, nodes)}
-	for i := range n.isCut {
-		n.isCut[i] = make([]bool, nodes)
+	n := network{servers: servers, isDown: make([]bool, nodes)}
+	for range nodes {
+		n.isCut = append(n.isCut, make([]bool, nodes))
+		n.mayHold = append(n.mayHold, make([]bool, nodes))
+		n.longest = append(n.longest, make([]sim.Time, nodes))
 	}
 	n.shown = n.describeCuts()
 	return n
@@ -65,9 +73,35 @@ func (n *network) watch(r *sim.Record, number int) {
 		if r.Node < 0 && r.Peer < 0 { // this replaces the gathered settings before any message can notice them
 			n.settings = slices.DeleteFunc(n.settings, func(s linkSetting) bool { return s.what != heldBack })
 		}
-		n.set(describeLink(sim.ParseLink(string(r.Data))), r.Node, r.Peer)
+		link := sim.ParseLink(string(r.Data))
+		n.set(describeLink(link), r.Node, r.Peer)
+		n.setDelays(r.Node, r.Peer, link)
 	case r.Peer >= 0: // any other RecArm schedules a crash, which gets a row when it happens
 		n.set(heldBack, r.Node, r.Peer)
+		n.mayHold[r.Node][r.Peer] = true
+	}
+}
+
+// watchNode follows the crashes and freezes, which decide the fate of the messages to a node.
+func (n *network) watchNode(r *sim.Record) {
+	switch r.Kind {
+	case sim.RecBoot, sim.RecCrash, sim.RecFault:
+		n.isDown[r.Node] = r.Kind != sim.RecBoot
+	case sim.RecFreeze:
+		for _, links := range n.mayHold {
+			links[r.Node] = true
+		}
+	}
+}
+
+// setDelays notes the setting of the link between two nodes, where -1 stands for every node.
+func (n *network) setDelays(from, to int, l sim.Link) {
+	for a, links := range n.longest {
+		for b := range links {
+			if (from < 0 || from == a) && (to < 0 || to == b) {
+				links[b] = max(l.Max, l.LateMax, sim.MinDelay) + sim.Microsecond // a record rounds the times down
+			}
+		}
 	}
 }
 
@@ -86,8 +120,8 @@ func (n *network) set(what i18n.Text, from, to int) {
 // flush returns the rows for the gathered changes.
 func (n *network) flush() (rows []entry) {
 	add := func(text i18n.Text) {
-		row := LogRow{Kind: FaultRow, Time: n.time, Node: -1, Text: text}
-		rows = append(rows, entry{LogRow: row, firstRecord: n.first, record: n.last})
+		row := LogRow{Kind: FaultRow, Time: n.time, Node: -1, Step: grader.StepID{Record: n.first}, Text: text}
+		rows = append(rows, entry{LogRow: row, record: n.last})
 	}
 	for _, s := range n.settings {
 		if s.links == nil {

@@ -6,6 +6,7 @@ package recording
 import (
 	"bytes"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/explain/internal/timeline"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -19,6 +20,9 @@ const (
 	maxOutput    = 64 << 20
 	lineOverhead = 256
 )
+
+// maxLine limits the text of one line, in bytes. That is two screens of a small terminal.
+const maxLine = 4000
 
 // An output holds the latest lines that the nodes have printed.
 type output struct {
@@ -40,6 +44,7 @@ type line struct {
 	printed uint64 // as in an entry
 	before  int    // the number of other entries that precede it
 	text    []byte
+	omitted int // the number of bytes after `text`
 }
 
 // addOutput takes a record of the kind RecPrint. If the trace had no room for it, it has no number, and gets that of
@@ -53,14 +58,41 @@ func (c *collector) addOutput(r *sim.Record) {
 			o.size += lineOverhead
 		}
 		text, isComplete := bytes.CutSuffix(piece, []byte("\n"))
-		n.unfinished.text = append(n.unfinished.text, text...)
+		o.size += n.unfinished.add(text)
 		n.printed += uint64(len(piece))
-		o.size += len(text)
 		if isComplete {
 			n.unfinished = nil
 		}
 		o.trim()
 	}
+}
+
+// add appends as much of a text as fits, and returns the number of these bytes.
+func (l *line) add(text []byte) int {
+	n := min(len(text), maxLine-len(l.text))
+	l.text = append(l.text, text[:n]...)
+	l.omitted += len(text) - n
+	return n
+}
+
+// row returns the row of a line. Its text is empty for a blank line.
+func (l *line) row() LogRow {
+	text := bytes.TrimRight(l.text, " \t\r")
+	row := LogRow{Kind: OutputRow, Time: l.time, Node: l.node}
+	if l.omitted > 0 {
+		// The cut may have split a character.
+		start := len(l.text) - 1
+		for start > len(l.text)-utf8.UTFMax && !utf8.RuneStart(l.text[start]) {
+			start--
+		}
+		text = l.text
+		if !utf8.FullRune(text[start:]) {
+			text = text[:start]
+		}
+		row.Omitted = l.omitted + len(l.text) - len(text)
+	}
+	row.Text = i18n.Verbatim(string(text))
+	return row
 }
 
 // trim drops the oldest lines until the rest fits. The last line always stays.
@@ -104,8 +136,7 @@ func (o *output) finish(others []entry) []entry {
 			all = append(all, entry{record: l.record, LogRow: LogRow{Kind: NoteRow, Time: l.time, Node: -1, Text: i18n.Sprintf(
 				"the log omits the first %d lines that your code printed", "日志省略了你的代码最先输出的 %d 行", o.omitted)}})
 		}
-		if text := bytes.TrimRight(l.text, " \t\r"); len(text) > 0 {
-			row := LogRow{Kind: OutputRow, Time: l.time, Node: l.node, Text: i18n.Verbatim(string(text))}
+		if row := l.row(); !row.Text.IsZero() {
 			all = append(all, entry{LogRow: row, record: l.record, source: sim.RecPrint, printed: l.printed})
 		}
 	}

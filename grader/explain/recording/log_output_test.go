@@ -3,6 +3,7 @@ package recording
 import (
 	"bytes"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -39,10 +40,10 @@ func TestLinesDontDependOnHowTheyAreWritten(t *testing.T) {
 }
 
 func TestALongOutputKeepsItsEnd(t *testing.T) {
-	const lineBytes = 1<<20 - lineOverhead
+	const lineBytes = 1<<11 - lineOverhead
 	long := append(bytes.Repeat([]byte("x"), lineBytes), '\n')
 	c := newCollector(1, 0, nil)
-	for range maxOutput>>20 + 2 {
+	for range maxOutput>>11 + 2 {
 		c.addOutput(printRecord(0, long))
 	}
 	c.addOutput(printRecord(0, []byte("last\n")))
@@ -52,6 +53,21 @@ func TestALongOutputKeepsItsEnd(t *testing.T) {
 	want := []string{"the log omits the first 3 lines that your code printed", "last"}
 	if diff := cmp.Diff(want, []string{got[0], got[len(got)-1]}); diff != "" {
 		t.Errorf("the first and the last row (-want +got):\n%s", diff)
+	}
+}
+
+func TestALongLineIsCutBetweenCharacters(t *testing.T) {
+	line := []byte(strings.Repeat("任", maxLine))
+	c := newCollector(1, 0, nil)
+	for chunk := range slices.Chunk(line, 1000) {
+		c.addOutput(printRecord(0, chunk))
+	}
+	c.finish()
+
+	want := LogRow{Kind: OutputRow, Text: i18n.Verbatim(strings.Repeat("任", maxLine/3))}
+	want.Omitted = len(line) - len(want.Text.En)
+	if diff := cmp.Diff(want, c.entries[0].LogRow); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 

@@ -83,6 +83,9 @@ func (c *traceReader) readVariable(server int, v exectrace.Variable, core roles.
 		}
 		if v == core.Log {
 			what.text = describeLog(what.name, before, after)
+			if n := len(before.Value); before.IsKnown() && n < len(after.Value) && slices.Equal(before.Value, after.Value[:n]) {
+				what.meaning, what.value = isAppend, strconv.Itoa(len(after.Value))
+			}
 		} else if value := c.trace.Format(v, after); value != "" {
 			what.value = c.constants.NameOf(v.Field(), value)
 			what.text = i18n.Verbatim(what.name + "=" + what.value)

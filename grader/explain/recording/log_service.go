@@ -1,6 +1,6 @@
 package recording
 
-// This file finds the changes of a service's state, and the lines from which its clients send their requests.
+// This file describes the changes of a service's state, and finds the lines from which a lock sends its requests.
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/explain/internal/place"
+	"github.com/raftlab/raftlab/grader/explain/internal/steps"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -22,41 +23,37 @@ const (
 	maxValueRunes = 60
 )
 
-// A difference is a value that a statement has changed, added or removed. `after` is nil if it is removed.
-type difference struct {
-	path  exectrace.Path
-	after *exectrace.Value
-}
-
-// readService finds the changes of everything that is reachable from a service's servers.
+// readService describes the changes of everything that is reachable from a service's servers.
 func (c *traceReader) readService() {
 	hasStarted := map[int]bool{}
-	for _, s := range c.trace.States() {
+	changes, _ := steps.Read(c.trace)
+	for _, s := range changes {
 		if !hasStarted[s.Server] {
 			hasStarted[s.Server] = true // every server begins with the same state
 			continue
 		}
 
 		// One basic block can have several assignments, so group the differences by their statement.
-		for list := differences(s); len(list) > 0; {
-			by := c.statementOf(s, list[0])
+		for list := chooseDifferences(s.State); len(list) > 0; {
+			by := c.statementOf(s.State, list[0])
 			n := 1
-			for n < len(list) && c.statementOf(s, list[n]).At() == by.At() {
+			for n < len(list) && c.statementOf(s.State, list[n]).At() == by.At() {
 				n++
 			}
 			what := c.changeOf(list[:n])
 			what.isInitial = s.Boot
-			c.add(s.At, s.Printed, what, by.At())
+			c.add(s.At, s.Printed, what, by.At()).index = uint64(s.Entry)
 			list = list[n:]
 		}
 	}
 }
 
 // changeOf returns the change for the differences of one statement.
-func (c *traceReader) changeOf(list []difference) change {
-	what := change{name: list[0].path.String(), text: c.describeDifferences(list)}
+func (c *traceReader) changeOf(list []exectrace.Difference) change {
+	what := change{name: list[0].Path.String(), text: c.describeDifferences(list)}
 	for _, d := range list {
-		what.digest += digestOf(d.path.String(), d.after)
+		what.paths = append(what.paths, d.Path.String())
+		what.digest += digestOf(d.Path.String(), d.After)
 	}
 	return what
 }
@@ -75,25 +72,24 @@ func digestOf(name string, v *exectrace.Value) uint64 {
 	return h.Sum64()
 }
 
-// differences compares a state with the previous one. An entry that a map or a list gains or loses is one difference.
-func differences(s exectrace.State) (list []difference) {
-	exectrace.Compare(s.Previous, s.Value, func(p exectrace.Path, before, after *exectrace.Value) bool {
-		switch {
-		case before.Is(exectrace.Unread), after.Is(exectrace.Unread):
-			return false
-		case after.IsScalar():
-			isNews := !before.IsScalar() || before.String() != after.String()
-			if isNews && (before != nil || !isZero(after) || p.Last().IsEntry()) {
-				list = append(list, difference{slices.Clone(p), after})
-			}
-			return false
-		case after == nil, before == nil && p.Last().IsEntry():
-			list = append(list, difference{slices.Clone(p), after})
-			return false
+// chooseDifferences lists the differences that get a text. An entry that a map or a list gains or loses is shown as a
+// whole, and a new struct by its fields that aren't zero.
+func chooseDifferences(s exectrace.State) (list []exectrace.Difference) {
+	isRead := func(_ exectrace.Path, before, after *exectrace.Value) bool {
+		return !before.Is(exectrace.Unread) && !after.Is(exectrace.Unread)
+	}
+	steps.Compare(s.Previous, s.Value, isRead, func(d exectrace.Difference) bool {
+		isNewField := d.Before == nil && !d.Path.Last().IsEntry()
+		if d.After != nil && !d.After.IsScalar() && (isNewField || d.Before != nil) {
+			return true
 		}
-		return true
+		if !isNewField || !isZero(d.After) {
+			d.Path = slices.Clone(d.Path)
+			list = append(list, d)
+		}
+		return false
 	})
-	slices.SortStableFunc(list, func(a, b difference) int { return strings.Compare(a.path.String(), b.path.String()) })
+	slices.SortStableFunc(list, func(a, b exectrace.Difference) int { return strings.Compare(a.Path.String(), b.Path.String()) })
 	return list
 }
 
@@ -103,9 +99,9 @@ func isZero(v *exectrace.Value) bool {
 	}))
 }
 
-func (c *traceReader) statementOf(s exectrace.State, d difference) *place.Place {
+func (c *traceReader) statementOf(s exectrace.State, d exectrace.Difference) *place.Place {
 	var fields []string
-	for _, step := range d.path {
+	for _, step := range d.Path {
 		if step.Kind == exectrace.Field {
 			fields = append(fields, step.Name)
 		}
@@ -115,21 +111,21 @@ func (c *traceReader) statementOf(s exectrace.State, d difference) *place.Place 
 
 // describeDifferences returns a text such as `data["k"].Value="x" .Version=2`. A path that begins with a dot continues
 // the map's entry or list's element before it.
-func (c *traceReader) describeDifferences(list []difference) i18n.Text {
+func (c *traceReader) describeDifferences(list []exectrace.Difference) i18n.Text {
 	var parts []i18n.Text
 	previous := ""
 	for _, d := range list[:min(maxValues, len(list))] {
-		name := longIndex.ReplaceAllString(d.path.String(), "[…$1]")
+		name := longIndex.ReplaceAllString(d.Path.String(), "[…$1]")
 		entry := name[:strings.LastIndexByte(name, ']')+1]
 		if entry != "" && entry == previous && entry != name {
 			name = strings.TrimPrefix(name, entry)
 		}
 		previous = entry
 
-		if d.after == nil {
-			parts = append(parts, i18n.Sprintf("%s is removed", "%s 被移除", name))
+		if d.After == nil {
+			parts = append(parts, i18n.Sprintf("%s removed", "删除 %s", name))
 		} else {
-			parts = append(parts, i18n.Verbatim(name+"="+c.formatValue(d.path.LastField(), d.after)))
+			parts = append(parts, i18n.Verbatim(name+"="+c.formatValue(d.Path.LastField(), d.After)))
 		}
 	}
 	if len(list) > maxValues {

@@ -225,7 +225,7 @@ func (tl *Timeline) formatLink(e *event) string {
 // logRow returns an event's row in the event log. The row's text doesn't name the server, because the server has a
 // separate column.
 func (tl *Timeline) logRow(e *event) grader.TimelineEvent {
-	r := grader.TimelineEvent{Time: e.t, Server: e.node, Peer: -1}
+	r := grader.TimelineEvent{Time: e.t, Server: e.node, Peer: -1, Step: grader.StepID{Record: e.record}}
 	switch e.kind {
 	case sim.RecCut, sim.RecHeal:
 		r.Server = -1

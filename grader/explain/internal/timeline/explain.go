@@ -159,6 +159,7 @@ func (x *explainer) addRow(at int, en, zh string, args ...any) {
 	e := &x.events[at]
 	if !slices.ContainsFunc(x.rows, func(r row) bool { return r.position == at }) {
 		entry := grader.TimelineEvent{Time: e.t, Server: e.node, Peer: -1, What: i18n.Sprintf(en, zh, args...), Record: e.record}
+		entry.Step.Record = e.record
 		x.rows = append(x.rows, row{entry, at})
 	}
 }
