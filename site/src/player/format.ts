@@ -1,10 +1,10 @@
 // This file defines the colours and symbols that several views of the player share.
 
-const COLOUR_COUNT = 8;
-/** The numbers of the term colours (--t1 to --t8 in tokens.css) that need light text. */
-const DARK_COLOURS = new Set([1, 4, 7, 8]);
+const COLOUR_COUNT = 16;
+/** The numbers of the term colours (--t1 to --t16 in tokens.css) that need light text. */
+const DARK_COLOURS = new Set([1, 4, 7, 8, 10, 13, 14]);
 
-/** Returns the number of a term's colour, from 1 to 8. The colours repeat after term 8. Term 0 gives 0. */
+/** Returns the number of a term's colour, from 1 to 16. The colours repeat after term 16. Term 0 gives 0. */
 export function termColourIndex(term: number): number {
   return term > 0 ? ((term - 1) % COLOUR_COUNT) + 1 : 0;
 }
