@@ -201,7 +201,7 @@ for (const file of readdirSync(`${root}labs/clinic/runs`)) {
       const want = [
         true,
         Number(variables.cell(node, term, at).value),
-        variables.cell(node, role, at).value === '2', // role 2 is the leader
+        variables.cell(node, role, at).value === 'leader',
       ];
       assert.deepEqual([up, shownTerm, leads], want, `server ${node} after ${at} records`);
     }
