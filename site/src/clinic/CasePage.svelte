@@ -20,12 +20,11 @@
   import { findViolation } from '../player/cause.ts';
   import { asSentence } from '../player/format.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
-  import { Variables } from '../player/variables.ts';
   import type { PanelTab } from '../player/view.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import LogButton from '../workbench/LogButton.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
-  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, reindent, type Study } from './cases.ts';
+  import { type Case, type CheckedRepair, type Fix, reindent, type Study } from './cases.ts';
   import EventChoice from './EventChoice.svelte';
   import { clinicMessages } from './messages.ts';
   import RepairHints from './RepairHints.svelte';
@@ -118,7 +117,6 @@
       lines: quote.lines.map((line) => ({ ...line, file: clinicCase.file })),
     })),
   );
-  const variables = $derived(info?.variables && new Variables({ constants: ENUM_NAMES, ...info.variables }));
 
   const propertyQuestion = $derived<QuestionData>({
     id: `${name}-property`,
@@ -313,7 +311,6 @@
       <StudentPlayer
         bind:this={player}
         model={failingRun}
-        {variables}
         {lang}
         fill
         bind:details

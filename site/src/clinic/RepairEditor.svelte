@@ -7,7 +7,7 @@
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import shortArchive from '../../../labs/clinic/server/short.txtar?raw';
   import Announce from '../base/Announce.svelte';
-  import type { Print } from '../base/go.d.ts';
+  import type { Opening, Print } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Failure, Files } from '../grader/api.ts';
   import { CancelledError } from '../grader/workerClient.ts';
@@ -126,20 +126,20 @@
     if (!isOwn || (await keepOrAsk(() => stored.snapshot, reason, lang))) workbench.editor.replace(text);
   }
 
-  /** Keeps only the notes, the cause and the first hint of a failure, and gives its lines the editor's file name. */
+  /** Keeps only the notes, the mistakes and the first hint of a failure, and gives its lines the editor's file name. */
   function inEditor({
-    opening: { message, notes = [], cause, code: quotes = [], proven = false },
+    opening: { message, notes = [], cause, code, also = [], proven = false },
     hints,
   }: Failure): BriefFailure {
+    const renamed = (quotes: Opening['code'] = []) =>
+      quotes.map((q) => ({ ...q, lines: q.lines.map((line) => ({ ...line, file: clinicCase.file })) }));
     return {
       opening: {
         message,
         notes,
         proven,
-        code: quotes.map((q) => ({
-          ...q,
-          lines: q.lines.map((line) => ({ ...line, file: clinicCase.file })),
-        })),
+        code: renamed(code),
+        also: also.map((further) => ({ cause: further.cause, code: renamed(further.code) })),
         ...(cause && { cause }),
         ...(hints?.[0] && !cause?.what && { conclusion: hints[0] }),
       },

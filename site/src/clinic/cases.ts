@@ -73,15 +73,6 @@ export interface CheckedRepair {
   workerPool: WorkerPool;
 }
 
-/**
- * Maps each enum variable of the server in labs/clinic/server to the names of its values. The player needs these
- * names, because a recorded run contains only numbers.
- */
-export const ENUM_NAMES = {
-  role: { 0: 'follower', 1: 'candidate', 2: 'leader' },
-  votedFor: { '-1': 'nobody' },
-};
-
 /** Removes the first line's indentation from all lines, and replaces each remaining leading tab with two spaces. */
 export function reindent(code: string): string {
   const baseIndent = /^\t*/.exec(code)![0].length;

@@ -10,10 +10,10 @@
   import { decodePayloads } from '../grader/grader.ts';
   import { fetchSizes } from '../grader/load.ts';
   import { markSharedCause } from '../player/cause.ts';
-  import { type Decoded, DecodedRun, parseViolatingOperations } from '../player/decodedRun.ts';
+  import { type Decoded, parseViolatingOperations } from '../player/decodedRun.ts';
   import { playerMessages } from '../player/messages.ts';
-  import { Model } from '../player/model.ts';
   import Replay from '../player/Replay.svelte';
+  import { openRun } from '../player/recordedRun.ts';
   import { reportMessages } from '../player/reportMessages.ts';
   import { decodeTrace, Kind, traceIsIntact } from '../player/trace.ts';
   import ViolatingOperations from '../player/ViolatingOperations.svelte';
@@ -72,14 +72,13 @@
 
     const { header, records } = decodeTrace(trace);
     const history = parseViolatingOperations(header);
-    const contents = decoded && new DecodedRun(decoded, records);
-    const model = Model.fromTrace(header, records, contents, Boolean(header.test), history);
+    const model = openRun({ header, records }, decoded);
     model.failureMessage = header.failure?.[lang] ?? '';
     markSharedCause(model, header);
-    return { header, records, history, model };
+    return { header, history, model };
   });
   /** The record of the test script's line that was running at the displayed time. */
-  const testLine = $derived(run?.records.findLast((r, i) => i < at && r.kind === Kind.Line));
+  const testLine = $derived(run?.model.records.findLast((r, i) => i < at && r.kind === Kind.Line));
 
   async function decode(bytes: Uint8Array): Promise<void> {
     isDecoding = true;

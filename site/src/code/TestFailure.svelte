@@ -84,7 +84,7 @@
   searching={!explained}
   {ongo}
   {oncause}
-  onmoment={model && (() => onmoment(findCauseRecord(model, explained ?? failure)))}
+  onmoment={model && ((cause) => onmoment(findCauseRecord(model, explained ?? failure, cause)))}
 >
   {#if expanded}
     <FailureEvidence

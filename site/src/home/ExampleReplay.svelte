@@ -4,10 +4,10 @@
   import { fetchGzippedText } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { markCause } from '../player/cause.ts';
-  import { DecodedRun, type Failure, type RunInfo } from '../player/decodedRun.ts';
-  import { Model } from '../player/model.ts';
+  import type { Failure, RunInfo } from '../player/decodedRun.ts';
+  import type { Model } from '../player/model.ts';
   import Player from '../player/Player.svelte';
-  import { decodeTrace } from '../player/trace.ts';
+  import { openRun, traceOf } from '../player/recordedRun.ts';
 
   let { lang, url }: { lang: Lang; url: string } = $props();
 
@@ -17,8 +17,7 @@
 
   function open(json: string): void {
     const info = JSON.parse(json) as RunInfo & { trace: string; failure: Failure };
-    const { header, records } = decodeTrace(Uint8Array.from(atob(info.trace), (c) => c.charCodeAt(0)));
-    const model = Model.fromTrace(header, records, new DecodedRun(info, records), true);
+    const model = openRun(traceOf(info), info);
     const cause = markCause(model, info.failure);
     time = model.record(cause)!.t;
     at = cause + 1;

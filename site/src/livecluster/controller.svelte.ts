@@ -220,12 +220,13 @@ export class ClusterController {
   }
 
   /**
-   * Returns the time of a failure's cause, or Infinity if none is known. The beginning of a stall doesn't count,
+   * Returns the time of a failure's first mistake, or Infinity if none is known. The beginning of a stall doesn't count,
    * because reading the variables during the whole wait would take too long.
    */
   private causeTime(failure: Failure): number {
     const opening = this.explanation?.of === failure ? this.explanation.explained.opening : undefined;
-    return opening?.cause && (opening.proven || failure.kind === 'safety') ? opening.cause.time : Infinity;
+    if (!opening?.cause || !(opening.proven || opening.also || failure.kind === 'safety')) return Infinity;
+    return Math.min(opening.cause.time, ...(opening.also ?? []).map(({ cause }) => cause.time));
   }
 
   /** Switches from a test run back to the user's scenario. */

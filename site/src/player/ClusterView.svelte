@@ -40,7 +40,7 @@
   import { getStage, type Spotlight } from './stage.ts';
   import { onActivationKey, onSyntheticClick, StageGestures } from './stageGestures.svelte.ts';
   import { placeLabels } from './stageLabels.ts';
-  import { computeStageLayout, ROW } from './stageLayout.ts';
+  import { computeStageLayout, fitNote, ROW } from './stageLayout.ts';
   import { alignedIndexes, alignLog, describeLog, layOutLog } from './stageLog.ts';
   import { talliesOf } from './tallies.ts';
   import { Kind, Role } from './trace.ts';
@@ -158,6 +158,7 @@
       const lit = spotlight?.slots.filter((s) => s.node === i).map((s) => s.index) ?? [];
       if (follow && n.log[follow.index - n.base - 1]?.term === follow.term) lit.push(follow.index);
       const nextIndex = nextIndexes.find((s) => s.node === i)?.index;
+      const note = noteText(m, model, n);
       const through = Math.max(nextIndex ?? 0, ...lit);
       return {
         row: aligned
@@ -169,7 +170,7 @@
         above: layout.logsAbove[i]!,
         lit,
         nextIndex,
-        note: serverCaption(m, n, noteText(m, model, n)),
+        note: serverCaption(m, n, n.printed.length > 0 ? fitNote(note, layout) : note),
       };
     }),
   );

@@ -2,7 +2,7 @@
   // Everything about a failure that its opening leaves out: the events that led to it, the goroutines of the stuck
   // nodes, stacks and output. It goes inside FailureView.
   import type { Lang } from '../base/lang.ts';
-  import { findCauseRecord, findRowRecord, timelineOf } from './cause.ts';
+  import { findCauseRecord, findEventRecord, findRowRecord, type Moment, timelineOf } from './cause.ts';
   import type { Failure } from './decodedRun.ts';
   import FailureTimeline from './FailureTimeline.svelte';
   import { formatSeconds } from './format.ts';
@@ -33,9 +33,7 @@
 
   const texts = $derived(reportMessages(lang));
   const steps = $derived(timelineOf(f));
-  const onmoment = $derived(
-    model && ((time: number, server: number): void => onrecord(findRowRecord(model, f, { time, server }))),
-  );
+  const onmoment = $derived(model && ((row: Moment): void => onrecord(findRowRecord(model, f, row))));
   /** Returns the short name of a server or a client, such as S1 or C0. */
   const nodeName = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
   /**
@@ -62,8 +60,8 @@
       {steps}
       {time}
       ongo={(s) => {
-        if (s.isCause) onrecord(findCauseRecord(model, f));
-        else onrecord(model.findRecordAt(s.time, s.server), s.what[lang]);
+        if (s.isCause) onrecord(findCauseRecord(model, f, s));
+        else onrecord(findEventRecord(model, s), s.what[lang]);
       }}
     />
   {:else if f.steps}

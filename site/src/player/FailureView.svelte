@@ -2,7 +2,7 @@
   // A failure as every page shows it: its opening, and hints on request. Go chooses the opening
   // (grader/explain/view), and this component draws all of it. A page may add FailureEvidence as a child.
   import { type Snippet, tick, untrack } from 'svelte';
-  import type { Opening, Text } from '../base/go.d.ts';
+  import type { Cause, Opening, Text } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import CodeQuote from './CodeQuote.svelte';
   import { causeCode } from './cause.ts';
@@ -12,6 +12,8 @@
   import LinkedText from './LinkedText.svelte';
   import { reportMessages } from './reportMessages.ts';
   import SourcePlace from './SourcePlace.svelte';
+
+  type Finding = Pick<Opening, 'missing' | 'code' | 'line'> & { cause?: Cause | undefined };
 
   interface Props {
     lang: Lang;
@@ -24,8 +26,8 @@
     ongo?: ((file: string, line: number) => void) | undefined;
     /** Called once the code to look at is known, and whenever it changes. */
     oncause?: (opening: Opening) => void;
-    /** Moves the player to the cause. */
-    onmoment?: (() => void) | undefined;
+    /** Moves the player to the cause, or to one of several mistakes. */
+    onmoment?: ((cause: Cause) => void) | undefined;
     children?: Snippet;
   }
   let {
@@ -44,6 +46,8 @@
   /** A cause without source lines waits for the end of the search, which may find a better one. */
   const cause = $derived(searching && !opening.cause?.lines ? undefined : opening.cause);
   const code = $derived(searching && !cause ? [] : (opening.code ?? []));
+
+  const also = $derived(opening.also ?? []);
 
   const editorCode = $derived(searching && !cause ? [] : (causeCode(failure).code ?? []));
   // This is a string, so the editor doesn't move again if a later opening has the same code.
@@ -79,49 +83,10 @@
     <p class="sentence quiet">{texts.comparing}</p>
   {/if}
   {@render sentence(opening.conclusion)}
-  {#if cause?.what || cause?.omission || code.length > 0}
-    <div class="cause" class:proven={opening.proven}>
-      {#if cause?.what}
-        <p class="finding">
-          {#if onmoment && !failure.unfinished}
-            <button type="button" class="link mono-link" title={texts.showMoment} onclick={onmoment}>
-              {formatSeconds(cause.time)} s
-            </button>
-          {/if}
-          {cause.what[lang]}
-        </p>
-      {/if}
-      {#if cause && opening.missing}
-        <p class="line">{opening.missing[lang]}</p>
-      {/if}
-      {#each code as quote, i (i)}
-        <CodeQuote {lang} {quote} {ongo} />
-      {/each}
-      {#if cause?.encoding}
-        <EncodingTable {lang} encoding={cause.encoding} />
-      {/if}
-      {#each cause?.others ?? [] as other (other)}
-        {@const near = other.omission ?? other.lines?.[0]}
-        {#if other.place || near}
-          <p class="line" title={other.what?.[lang]}>
-            {texts.sameStep}
-            {#if other.place}
-              <SourcePlace file={other.place.file} line={other.place.line} {ongo} />
-            {:else}
-              <code>{near?.function ?? near?.file}</code>
-            {/if}
-          </p>
-        {/if}
-      {/each}
-    </div>
-  {/if}
-  {#if opening.line && !code.some((quote) => quote.lines.some((l) => l.isPlace))}
-    <p class="line">
-      {texts.code}
-      <SourcePlace file={opening.line.file} line={opening.line.line} {ongo} />
-      {opening.line.note?.[lang]}
-    </p>
-  {/if}
+  {@render finding({ ...opening, cause, code }, 1)}
+  {#each also as further, i (i)}
+    {@render finding(further, i + 2)}
+  {/each}
   {#if !searching}
     {@render sentence(opening.expected, texts.expected)}
     {@render sentence(opening.found, texts.found)}
@@ -149,6 +114,61 @@
   </p>
   {@render children?.()}
 </div>
+
+<!-- The cause, or one of several mistakes. These all look alike, because the run doesn't show which is the cause. -->
+{#snippet finding({ cause, missing, code = [], line }: Finding, number: number)}
+  {#if cause?.what || cause?.omission || code.length > 0}
+    <div class="cause" class:proven={opening.proven} class:further={number > 1}>
+      {#if cause?.what}
+        <p class="finding">
+          {#if also.length > 0}
+            <strong class="number">{number}.</strong>
+          {/if}
+          {#if onmoment && !failure.unfinished}
+            <button
+              type="button"
+              class="link mono-link"
+              title={texts.showMoment}
+              onclick={() => onmoment(cause)}
+            >
+              {formatSeconds(cause.time)} s
+            </button>
+          {/if}
+          {cause.what[lang]}
+        </p>
+      {/if}
+      {#if cause && missing}
+        <p class="line">{missing[lang]}</p>
+      {/if}
+      {#each code as quote, i (i)}
+        <CodeQuote {lang} {quote} {ongo} />
+      {/each}
+      {#if cause?.encoding}
+        <EncodingTable {lang} encoding={cause.encoding} />
+      {/if}
+      {#each cause?.others ?? [] as other (other)}
+        {@const near = other.omission ?? other.lines?.[0]}
+        {#if other.place || near}
+          <p class="line" title={other.what?.[lang]}>
+            {texts.sameStep}
+            {#if other.place}
+              <SourcePlace file={other.place.file} line={other.place.line} {ongo} />
+            {:else}
+              <code>{near?.function ?? near?.file}</code>
+            {/if}
+          </p>
+        {/if}
+      {/each}
+    </div>
+  {/if}
+  {#if line && !code.some((quote) => quote.lines.some((l) => l.isPlace))}
+    <p class="line">
+      {texts.code}
+      <SourcePlace file={line.file} line={line.line} {ongo} />
+      {line.note?.[lang]}
+    </p>
+  {/if}
+{/snippet}
 
 {#snippet sentence(text: Text | undefined, label = '')}
   {#if text}
@@ -188,6 +208,12 @@
   }
   .proven .finding {
     border-inline-start: 3px solid var(--broken);
+  }
+  .number {
+    margin-inline-end: 0.2rem;
+  }
+  .further {
+    margin-block-start: 0.6rem;
   }
   .cause p {
     margin: 0.1rem 0;

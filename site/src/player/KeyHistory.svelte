@@ -2,6 +2,7 @@
   // The part of FailureEvidence that shows what happened to a service's failing key and to its shard.
   import type { Lang } from '../base/lang.ts';
   import CodeQuote from './CodeQuote.svelte';
+  import type { Moment } from './cause.ts';
   import type { Failure } from './decodedRun.ts';
   import { indented } from './indentation.ts';
   import { reportMessages } from './reportMessages.ts';
@@ -11,8 +12,8 @@
     history: NonNullable<Failure['keyHistory']>;
     /** The code to quote for each row. A row without a quote may still name the line of its change. */
     code: Failure['historyCode'];
-    /** Moves the player to a server's event at the given time, in ns. */
-    onmoment?: ((time: number, server: number) => void) | undefined;
+    /** Moves the player to the step of a row. */
+    onmoment?: ((row: Moment) => void) | undefined;
     /** Opens a line of the student's code. */
     ongo: ((file: string, line: number) => void) | undefined;
   }
@@ -33,12 +34,7 @@
       {/if}
       <li class="row" class:marked={row.mark} hidden={row.minor && !showsAll}>
         {#if onmoment}
-          <button
-            type="button"
-            class="mono-link"
-            title={texts.showMoment}
-            onclick={() => onmoment(row.time, row.server)}
-          >
+          <button type="button" class="mono-link" title={texts.showMoment} onclick={() => onmoment(row)}>
             {time}
           </button>
         {:else}

@@ -119,6 +119,7 @@
     const node = k.node >= 0 ? k.node : (r?.peer ?? -1);
     let kind: string = k.kind;
     if (kind === 'client' && r?.kind === Kind.Return) kind = 'answer';
+    if (kind === 'elected' && model.graded) kind = 'leads';
     if (kind === 'phase' && r?.name.startsWith('set ')) kind = 'setting';
     return m.short[kind]?.(node >= 0 ? nodeName(model, node) : '') ?? m.marks[k.kind];
   }

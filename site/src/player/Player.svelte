@@ -5,7 +5,7 @@
   // The files of the folder fit together as follows:
   // - trace.ts decodes the simulator's records, one for each event of the run.
   // - model.ts reconstructs the cluster's state after any record. For a student's code, decodedRun.ts and variables.ts
-  //   add the contents of messages and variables.
+  //   add the contents of messages and variables. recordedRun.ts puts them together for a finished run.
   // - playback.ts paces the playback by key events, such as elections, because messages are too fast to see.
   // - narrator.ts paces the speech for screen readers, and spoken.ts words it.
   // - ClusterView draws the cluster, PlaybackBar the caption and the timeline, and DetailsPanel the tabs.
@@ -236,8 +236,11 @@
   const nodeLabels = $derived(locateLabels(model, labels ?? [], lang));
   const failure = $derived.by((): Spotlight | null => {
     const inLogs = evidence ? failureSpotlight(evidence, model, cluster, cluster.t >= litViolation!.t) : null;
-    // Each node gets only the most important label that is due.
-    const due = nodeLabels.filter((label) => label.time <= time);
+    // Each node gets only the most important label that is due. A label comes first at its own moment, because one
+    // server may have made several mistakes.
+    const due = nodeLabels
+      .filter((label) => label.time <= time)
+      .sort((a, b) => Number(b.time === time) - Number(a.time === time));
     const shown = due.filter((label) => label === due.find(({ node }) => node === label.node));
     if (shown.length === 0) return inLogs;
     return {

@@ -3,15 +3,13 @@
   // /run/. A lab page puts the same components into its panes. If the run passed, or is a shared trace without a
   // report, the player takes the whole width.
   import { type Snippet, tick, untrack } from 'svelte';
-  import type { VariablesInfo } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
-  import { endAtFailure, findCauseRecord, findViolation, markCause } from './cause.ts';
+  import { findCauseRecord, findViolation, markCause } from './cause.ts';
   import type { Failure } from './decodedRun.ts';
   import FailureEvidence from './FailureEvidence.svelte';
   import FailureView from './FailureView.svelte';
   import type { Model } from './model.ts';
   import StudentPlayer from './StudentPlayer.svelte';
-  import { Variables } from './variables.ts';
   import type { PanelTab } from './view.ts';
 
   interface Props {
@@ -20,7 +18,6 @@
     /** The run's model. Until there is one, `placeholder` takes the place of the player. */
     model: Model | undefined;
     placeholder?: Snippet;
-    variables?: VariablesInfo | undefined;
     /** The record at which to open. The default is the cause of the failure, or else the violation. */
     firstRecord?: number | undefined;
     /** The playback position in virtual ns, and as the number of records played. */
@@ -40,7 +37,6 @@
     failure,
     model,
     placeholder,
-    variables,
     firstRecord,
     time = $bindable(0),
     at = $bindable(0),
@@ -55,21 +51,16 @@
   let stage: HTMLElement;
   let view = $state<PanelTab>('logs');
   let selected = $state(-1);
-  const decodedVariables = $derived(variables && new Variables(variables));
-  /** The cause that a shared trace names. Its caption doesn't name its server, so a label on the stage points to it. */
-  const sharedCause = $derived(failure ? undefined : model?.marks.find((k) => k.cause));
+  /** The mistakes that a shared trace names. Their captions name no server, so labels on the stage point to them. */
+  const sharedCauses = $derived(failure || !model ? [] : model.marks.filter((k) => k.cause));
   const labels = $derived(
-    sharedCause
-      ? [{ time: sharedCause.t, node: sharedCause.node, lines: [sharedCause.cause!] }]
-      : failure?.labels,
+    failure ? failure.labels : sharedCauses.map((k) => ({ time: k.t, node: k.node, lines: [k.cause!] })),
   );
 
   function open(run: Model): void {
-    const kept = failure && endAtFailure(run, failure.time);
-    if (kept !== undefined) decodedVariables?.truncate(kept);
     run.failedAt = failure?.time;
     run.stuckOperation = failure?.stuckOperation;
-    const start = failure ? markCause(run, failure) : (sharedCause?.at ?? findViolation(run));
+    const start = failure ? markCause(run, failure) : (sharedCauses[0]?.at ?? findViolation(run));
     const record = firstRecord ?? start ?? -1;
     time = run.record(record)?.t ?? 0;
     at = record + 1;
@@ -104,7 +95,7 @@
           {searching}
           {omitsHints}
           {ongo}
-          onmoment={model && (() => goToRecord(findCauseRecord(model, failure)))}
+          onmoment={model && ((cause) => goToRecord(findCauseRecord(model, failure, cause)))}
         >
           {@render actions?.()}
           <FailureEvidence {lang} {failure} {searching} {ongo} {model} {time} onrecord={goToRecord} />
@@ -115,17 +106,7 @@
     </div>
     <div class="playback" bind:this={stage}>
       {#if model}
-        <StudentPlayer
-          bind:this={player}
-          {model}
-          variables={decodedVariables}
-          {labels}
-          {lang}
-          bind:time
-          bind:at
-          bind:view
-          bind:selected
-        />
+        <StudentPlayer bind:this={player} {model} {labels} {lang} bind:time bind:at bind:view bind:selected />
       {:else}
         <div class="placeholder">{@render placeholder?.()}</div>
       {/if}

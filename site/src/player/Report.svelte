@@ -121,7 +121,6 @@
     {lang}
     {model}
     failure={info.failure}
-    variables={info.variables}
     firstRecord={info.questions?.[0]?.record}
     omitsHints={!!info.moreHints}
     bind:time
@@ -221,7 +220,7 @@
   }
   header {
     display: flex;
-    gap: 1rem;
+    column-gap: 1rem;
     justify-content: space-between;
     align-items: start;
     flex-wrap: wrap;
@@ -259,6 +258,7 @@
   .langs {
     display: flex;
     gap: 0.25rem;
+    margin-block-end: 0.6rem;
   }
   button {
     min-block-size: 24px;

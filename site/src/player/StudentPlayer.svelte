@@ -7,12 +7,10 @@
   import Player from './Player.svelte';
   import { reportMessages } from './reportMessages.ts';
   import ServerDetails from './ServerDetails.svelte';
-  import type { Variables } from './variables.ts';
   import type { PanelTab } from './view.ts';
 
   interface Props extends Pick<ComponentProps<typeof Player>, 'fill' | 'tools' | 'labels'> {
     model: Model;
-    variables: Variables | undefined;
     lang: Lang;
     /** The playback position in virtual ns. */
     time: number;
@@ -27,7 +25,6 @@
   }
   let {
     model,
-    variables,
     lang,
     time = $bindable(),
     at = $bindable(),
@@ -37,6 +34,7 @@
     ...playerProps
   }: Props = $props();
 
+  const variables = $derived(model.run?.variables);
   let player: Player | undefined = $state();
   let selectedMessage = $state(0);
 

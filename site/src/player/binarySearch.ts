@@ -12,3 +12,8 @@ export function countBefore<T>(list: readonly T[], isBefore: (element: T) => boo
   }
   return lo;
 }
+
+/** Searches a sorted list for the last element below the value `at`. Returns that element's index, or -1. */
+export function lastIndexBefore(list: readonly number[], at: number): number {
+  return countBefore(list, (value) => value < at) - 1;
+}

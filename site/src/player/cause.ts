@@ -1,17 +1,19 @@
 // This file makes the cause of a failure an event of its replay: a stop with a caption, a row of the timeline, and
-// lines in the editor. A view that has the grader's report opens there. The time, the server and the lines all come
-// from that report, so that the views agree with it and with each other. A trace file has no report, so the website adds
-// the cause to its header when it shares the run (see withSharedCause).
+// lines in the editor. A view that has the grader's report opens there. If the report lists several mistakes, each of
+// them becomes such an event. The step, the time, the server and the lines all come from that report, so that the views
+// agree with it and with each other. A trace file has no report, so the website adds the mistakes to its header when it
+// shares the run (see withSharedCause).
 
-import type { Opening, Text, TimelineEvent } from '../base/go.d.ts';
+import type { Cause, Opening, StepID, Text, TimelineEvent } from '../base/go.d.ts';
 import type { BriefFailure, Failure } from './decodedRun.ts';
 import type { Model } from './model.ts';
-import { Kind, type TraceHeader, withHeaderExtra } from './trace.ts';
+import { Kind, type TraceHeader, type TraceRecord, withHeaderExtra } from './trace.ts';
 
-/** The step that a server took at a given time, in ns. */
-interface Moment {
+/** A step that a server took. The time is in ns. A result that an older release stored has no ID. */
+export interface Moment {
   time: number;
   server: number;
+  step?: StepID | undefined;
 }
 
 /** The code that a report quotes, and the line at which an editor opens it. */
@@ -35,62 +37,69 @@ const PASSIVE_KINDS: ReadonlySet<number> = new Set([
   Kind.Dup,
 ]);
 
-/** Returns the cause's sentence if it describes an event. Missing code is none, and a panic is the failure itself. */
-function sentenceOf({ cause, unfinished, opening, time, message, property }: Failure): Text | undefined {
-  if (!cause || unfinished) return undefined;
-  // In an exam and in the bug clinic, the broken rule can be the failure. Only the message describes it then.
-  if (cause.rule === property) return message;
-  return opening.proven || cause.time < time ? cause.what : undefined;
+/** Returns the mistakes that are events of the run, each with its sentence. Missing code is no event. */
+function mistakesOf(failure: Failure): { cause: Cause; sentence: Text }[] {
+  const { cause: first, also = [], unfinished, opening, time, message, property } = failure;
+  if (!first || unfinished) return [];
+
+  return [first, ...also].flatMap((cause) => {
+    // In an exam and in the bug clinic, the broken rule can be the failure. Only the message describes it then.
+    if (cause.rule === property) return { cause, sentence: message };
+    // A panic is the failure itself.
+    const isEvent = opening.proven || cause.kind === 'wrong' || cause.time < time;
+    return isEvent && cause.what ? { cause, sentence: cause.what } : [];
+  });
 }
 
-/** Returns the events that led to a failure, including its cause. */
+/** Returns the events that led to a failure, including its mistakes. */
 export function timelineOf(failure: Failure): TimelineRow[] {
-  const { cause, steps = [] } = failure;
-  const what = sentenceOf(failure);
-  if (!cause || !what) return steps;
+  const mistakes = mistakesOf(failure).map(({ cause: { time, server, step }, sentence }): TimelineRow => {
+    return { time, server, peer: -1, what: sentence, isCause: true, ...(step && { step }) };
+  });
 
-  const { time, server } = cause;
-  return [
-    ...steps.filter((s) => s.time < time),
-    { time, server, peer: -1, what, isCause: true },
-    ...steps.filter((s) => s.time >= time),
-  ];
+  const rows: TimelineRow[] = [...(failure.steps ?? [])];
+  for (const mistake of mistakes) {
+    const next = rows.findIndex((row) => (row.isCause ? row.time > mistake.time : row.time >= mistake.time));
+    rows.splice(next < 0 ? rows.length : next, 0, mistake);
+  }
+  return rows;
 }
 
 export const findViolation = (model: Model): number | undefined =>
   model.marks.find((k) => k.kind === 'broken')?.at;
 
+/** Skips the records at the exact time of a liveness failure. They are only the grader's requests for stack traces. */
+const beforeStall = (failure: Failure, { time, server, step }: Moment): Moment => ({
+  time: failure.kind === 'liveness' ? Math.min(time, failure.time - 1) : time,
+  server,
+  step,
+});
+
 /**
- * Ends a recorded run at the time of its failure, so that the player and the report name the same time. The trace can
- * go on: a stalled run continues for half a second to look for a deadlock. Returns the number of records that are kept
- * before the violation, or undefined if the run already ends there.
+ * Returns the number of the record that ends the step with a moment's ID, or undefined if the run has no such step.
+ * The picture then has the messages that the step sent, and its result of GetState.
  */
-export function endAtFailure(model: Model, time: number): number | undefined {
-  const violation = model.record(findViolation(model) ?? -1);
-  if (!violation || violation.t <= time) return undefined;
+function findByID(model: Model, { time, server, step }: Moment): number | undefined {
+  // The live cluster adds and omits records, so its numbers are not those of the trace.
+  if (!step || model.hasInferredState) return undefined;
+  const named = model.record(step.record);
+  if (named?.t !== time) return undefined;
 
-  const keep = model.countAt(time);
-  const moved = { ...violation, t: time };
-  model.truncate(keep, time);
-  model.run?.truncate(keep);
-  model.run?.logChanges.delete(keep);
-  model.run?.addRecord(moved, []);
-  model.append([moved]);
-  return keep;
+  const acts = (r: TraceRecord): boolean => r.node === server && !PASSIVE_KINDS.has(r.kind);
+  if (!step.nth && !acts(named)) return step.record;
+
+  let end = step.record;
+  for (let at = end + 1; model.record(at)?.t === time; at++) {
+    const r = model.record(at)!;
+    const beginsStep = r.kind < Kind.Send;
+    if (beginsStep || r.kind === Kind.Violation) break;
+    if (acts(r)) end = at;
+  }
+  return end;
 }
 
-/** Returns the moment of a failure's cause. For a stall without one, it uses the timeline's last server event. */
-function momentOf(failure: Failure): Moment | undefined {
-  const isStall = failure.kind === 'liveness';
-  const target = failure.cause ?? (isStall ? failure.steps?.findLast((s) => s.server >= 0) : undefined);
-  if (!target) return undefined;
-
-  // Skip the records at the exact time of a liveness failure. They are only the grader's requests for stack traces.
-  return { time: isStall ? Math.min(target.time, failure.time - 1) : target.time, server: target.server };
-}
-
-/** Returns the number of the record that ends a server's step, or -1. */
-function findStepRecord(model: Model, { time, server }: Moment): number {
+/** Returns the number of the record that ends a server's last step up to a time, or -1. */
+function findByTime(model: Model, { time, server }: Moment): number {
   const end = Math.min(model.countAt(time), findViolation(model) ?? Infinity);
 
   let found = -1;
@@ -109,36 +118,53 @@ function findStepRecord(model: Model, { time, server }: Moment): number {
   return found;
 }
 
-/** Returns the number of the record that ends the cause's step, or -1. */
-export function findCauseRecord(model: Model, failure: Failure): number {
-  const moment = momentOf(failure);
-  return moment ? findStepRecord(model, moment) : -1;
-}
+const findMistake = (model: Model, moment: Moment): number =>
+  findByID(model, moment) ?? findByTime(model, moment);
 
-const isAtCause = ({ cause }: Opening, { time, server }: Moment): boolean =>
-  time === cause?.time && server === cause.server;
+/** Returns the number of the record that ends the step of one of a failure's mistakes, or -1. */
+export const findCauseRecord = (model: Model, failure: Failure, cause: Moment): number =>
+  findMistake(model, beforeStall(failure, cause));
+
+const isSameMoment = (a: Moment, b: Moment | undefined): boolean =>
+  a.time === b?.time && a.server === b.server;
+
+/** Returns the number of the record for an event of the timeline, or -1. */
+export const findEventRecord = (model: Model, event: Moment): number =>
+  findByID(model, event) ?? model.findRecordAt(event.time, event.server);
 
 /** Returns the number of the record for a row in the history of a key, or -1. */
 export function findRowRecord(model: Model, failure: Failure, row: Moment): number {
-  return isAtCause(failure.opening, row)
-    ? findCauseRecord(model, failure)
-    : model.findRecordAt(row.time, row.server);
+  const isCause = isSameMoment(row, failure.opening.cause);
+  return isCause ? findCauseRecord(model, failure, row) : findEventRecord(model, row);
 }
 
-/** Adds a failure's cause to the events of its run. Returns the number of the record at which to open, or -1. */
+/** Adds a failure's mistakes to the events of its run. Returns the number of the record at which to open, or -1. */
 export function markCause(model: Model, failure: Failure): number {
-  const at = findCauseRecord(model, failure);
-  const sentence = sentenceOf(failure);
-  if (at >= 0 && sentence) model.addCause(at, sentence);
+  const mistakes = mistakesOf(failure);
+  const captions = Map.groupBy(mistakes, ({ cause }) => findCauseRecord(model, failure, cause));
+  captions.delete(-1);
+  for (const [at, inStep] of captions) model.addCause(at, joinTexts(inStep.map(({ sentence }) => sentence)));
 
-  const opensAtCause = at >= 0 && (sentence || model.record(at)!.t < failure.time);
+  // A stall without a cause opens at the last thing that a server did in the timeline.
+  const isStall = failure.kind === 'liveness';
+  const first = failure.cause ?? (isStall ? failure.steps?.findLast((s) => s.server >= 0) : undefined);
+  const at = first ? findCauseRecord(model, failure, first) : -1;
+  const opensAtCause = at >= 0 && (captions.has(at) || model.record(at)!.t < failure.time);
   return opensAtCause ? at : (findViolation(model) ?? -1);
 }
+
+/** Joins the sentences of the mistakes in one step, which has room for only one caption. */
+const joinTexts = (texts: Text[]): Text => ({
+  en: texts.map((text) => text.en).join(' '),
+  zh: texts.map((text) => text.zh).join(''),
+});
 
 /** Returns the code of a failure's cause. The report of a service quotes most of it in the history of the key. */
 export function causeCode({ opening, keyHistory, historyCode = [] }: BriefFailure): QuotedCode {
   const { line, code = [] } = opening;
-  const inHistory = historyCode.filter((quote, i) => quote.lines && isAtCause(opening, keyHistory!.rows[i]!));
+  const inHistory = historyCode.filter(
+    (quote, i) => quote.lines && isSameMoment(keyHistory!.rows[i]!, opening.cause),
+  );
   return { ...(line && { line }), code: [...code, ...inHistory] };
 }
 
@@ -153,36 +179,51 @@ export function quotedCodeByRecord(model: Model, failure: Failure): Map<number, 
     const at = findRowRecord(model, failure, row);
     byRecord.set(at, { code: [...(byRecord.get(at)?.code ?? []), { lines }] });
   }
-  if (failure.cause) byRecord.set(findCauseRecord(model, failure), causeCode(failure));
+  for (const { cause, line, code = [] } of failure.opening.also ?? [])
+    byRecord.set(findCauseRecord(model, failure, cause), { ...(line && { line }), code });
+  if (failure.cause) byRecord.set(findCauseRecord(model, failure, failure.cause), causeCode(failure));
   byRecord.delete(-1);
   return byRecord;
 }
 
-/**
- * Returns a trace file whose header names the failure's cause, so that a shared run opens there too. The caption is
- * only the cause's heading, because its sentence may quote the student's code.
- */
-export function withSharedCause(trace: Uint8Array, failure: Failure): Uint8Array {
-  if (!failure.cause || !sentenceOf(failure)) return trace;
-  return withHeaderExtra(
-    trace,
-    'cause',
-    JSON.stringify({ ...momentOf(failure), title: failure.cause.title }),
-  );
+/** Finding a step can take long, so a damaged header must not list thousands. A report has at most three. */
+const MAX_SHARED_MISTAKES = 10;
+
+/** A mistake in a trace's header. Its caption is only the heading, because the sentence may quote the student's code. */
+interface SharedMistake extends Moment {
+  title: Text;
+  /** The further mistakes. Only the first mistake has this field. */
+  also?: SharedMistake[];
 }
 
-/** Adds the cause in a shared trace's header to its run's events. A trace is untrusted, so this ignores a bad cause. */
+/** Returns a trace file whose header names the failure's mistakes, so that a shared run shows them too. */
+export function withSharedCause(trace: Uint8Array, failure: Failure): Uint8Array {
+  const [first, ...also] = mistakesOf(failure).map(({ cause }) => ({
+    ...beforeStall(failure, cause),
+    title: cause.title,
+  }));
+  if (!first) return trace;
+  return withHeaderExtra(trace, 'cause', JSON.stringify({ ...first, ...(also.length > 0 && { also }) }));
+}
+
+/** Adds the mistakes in a shared trace's header to its run's events. A trace is untrusted, so this ignores bad ones. */
 export function markSharedCause(model: Model, header: TraceHeader): void {
-  let cause: (Moment & { title?: Text }) | null = null;
+  let first: Partial<SharedMistake> | null = null;
   try {
-    cause = JSON.parse(header.extra?.['cause'] ?? 'null');
+    first = JSON.parse(header.extra?.['cause'] ?? 'null');
   } catch {
     // The run opens at its violation.
   }
 
-  const { time = -1, server = -1, title } = cause ?? {};
-  const hasTitle = typeof title?.en === 'string' && typeof title.zh === 'string';
-  const at =
-    hasTitle && [time, server].every(Number.isSafeInteger) ? findStepRecord(model, { time, server }) : -1;
-  if (at >= 0) model.addCause(at, title!);
+  for (const mistake of [
+    first,
+    ...(Array.isArray(first?.also) ? first.also.slice(0, MAX_SHARED_MISTAKES) : []),
+  ]) {
+    const { time = -1, server = -1, step, title } = mistake ?? {};
+    const hasTitle = typeof title?.en === 'string' && typeof title.zh === 'string';
+    if (!hasTitle || ![time, server, step?.record ?? 0].every(Number.isSafeInteger)) continue;
+
+    const at = findMistake(model, { time, server, step });
+    if (at >= 0) model.addCause(at, title);
+  }
 }

@@ -14,10 +14,18 @@ import type {
   RunInfo,
   ShardStep,
 } from '../base/go.d.ts';
-import { countBefore } from './binarySearch.ts';
+import { lastIndexBefore } from './binarySearch.ts';
+import { findStatusChanges, type StatusChange } from './status.ts';
 import { Kind, type TraceHeader, type TraceRecord } from './trace.ts';
+import { Variables } from './variables.ts';
 
 export type { ClientOperation, Decoded, Failure, Plain, RunInfo } from '../base/go.d.ts';
+
+/** The grader's data about a run that its trace lacks, or has only as bytes. */
+export interface RunContents extends Decoded, Pick<RunInfo, 'variables' | 'failure'> {
+  /** See DecodedRun.deadlines. */
+  deadlines?: ReadonlyMap<number, number>;
+}
 
 /** A failure after the search for its cause. */
 export interface ExplainedFailure extends Failure {
@@ -87,11 +95,6 @@ function formatUntruncated(v: Plain, maxLength: number): string {
   return s && s.length <= maxLength ? s : `[${v.n}×]`;
 }
 
-/** Searches a sorted list for the last element below the value `at`. Returns that element's index, or -1. */
-export function lastIndexBefore(list: readonly number[], at: number): number {
-  return countBefore(list, (value) => value < at) - 1;
-}
-
 const utf8 = new TextDecoder();
 
 /** Identifies an encoded command. It is binary, so decoding it as UTF-8 would make 1001 and 1002 equal. */
@@ -145,15 +148,22 @@ export class DecodedRun {
   private shardRecords: number[] = [];
   /** The changes of the servers' logs, keyed by record number. Empty unless the grader identified the log. */
   readonly logChanges = new Map<number, LogChange[]>();
+  /** The changes of the servers' terms and roles, keyed by record number. Empty unless the variables reveal them. */
+  readonly statusChanges: ReadonlyMap<number, StatusChange[]>;
+  /** The servers' variables, if the grader recorded them with the run. */
+  readonly variables: Variables | undefined;
   /**
    * The time at which a server's election timer runs out, keyed by the number of the record whose step sets it. Only a
    * page that knows the program's variables can fill it.
    */
-  readonly deadlines = new Map<number, number>();
+  readonly deadlines: ReadonlyMap<number, number>;
   readonly violatedProperty: string | undefined;
 
-  constructor(decoded: Decoded & Pick<RunInfo, 'variables' | 'failure'>, records: readonly TraceRecord[]) {
+  constructor(decoded: RunContents, records: readonly TraceRecord[]) {
     this.violatedProperty = decoded.failure?.property;
+    this.deadlines = decoded.deadlines ?? new Map();
+    this.variables = decoded.variables && new Variables(decoded.variables);
+    this.statusChanges = decoded.variables ? findStatusChanges(decoded.variables, records) : new Map();
     for (const change of decoded.variables?.logs ?? [])
       this.logChanges.set(change.record, [...(this.logChanges.get(change.record) ?? []), change]);
     this.setShards(decoded.shards ?? []);
@@ -250,7 +260,12 @@ export class DecodedRun {
 
   /** Returns the Term field of the message in record `at`, or 0 if it has none. It is used only for display. */
   termOf(at: number): number {
-    return Number(findField(this.values(at)[0], /^term$/i)) || 0;
+    return Number(findField(this.values(at)[0], /^(candidate|leader|cur\w*)?term$/i)) || 0;
+  }
+
+  /** Reports whether the request in record `at` has a flag such as PreVote or IsPreVote set. */
+  isPreVote(at: number): boolean {
+    return findField(this.values(at)[0], /^(is)?_?pre_?(vote|election)?$/i) === 'true';
   }
 
   /** Summarizes the message in record `at`. Fields are recognized only if they are named as in the Raft paper. */

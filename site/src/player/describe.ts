@@ -249,6 +249,18 @@ function describeSteppingDown(m: PlayerMessages, model: Model, at: number): stri
   return isMember ? m.say.stepsDownAlone(n) : m.say.stepsDownRemoved(n);
 }
 
+/** Reports whether the server of the Observe record number `at` was a leader in its previous status too. */
+function ledBefore(model: Model, at: number): boolean {
+  const { node } = model.record(at)!;
+  for (let i = at - 1; i >= model.first; i--) {
+    const earlier = model.record(i)!;
+    if (earlier.node !== node) continue;
+    if (earlier.kind === Kind.Boot) break;
+    if (earlier.kind === Kind.Observe) return earlier.status?.role === Role.Leader;
+  }
+  return false;
+}
+
 /** Names the entries that the LogWrite record number `at` overwrites, as in "entry 4 (“x”)". */
 export function describeOverwritten(m: PlayerMessages, model: Model, at: number): string {
   const write = model.record(at)!;
@@ -318,7 +330,9 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
       const status = r.status!;
       switch (model.markAt(at)?.kind) {
         case 'elected':
-          return say.elected(n, status.term);
+          if (!model.graded) return say.elected(n, status.term);
+          // A student's server only reports its role, which doesn't prove that it got any votes.
+          return (ledBefore(model, at) ? say.staysLeader : say.becomesLeader)(n, status.term);
         case 'steppedDown':
           return describeSteppingDown(m, model, at);
         case 'campaign':

@@ -2,9 +2,9 @@
 // run that is embedded in the page (embed.html), and shows it with Report.svelte.
 import { mount } from 'svelte';
 import { type Lang, langOf } from '../base/lang.ts';
-import { DecodedRun, type RunInfo } from './decodedRun.ts';
-import { Model } from './model.ts';
+import type { RunInfo } from './decodedRun.ts';
 import Report from './Report.svelte';
+import { openRun } from './recordedRun.ts';
 import { reportMessages } from './reportMessages.ts';
 import { decodeTrace, TraceError } from './trace.ts';
 import './controls.css';
@@ -20,12 +20,10 @@ async function readEmbeddedData(id: string): Promise<Uint8Array> {
 
 async function mountReport(container: HTMLElement, lang: Lang): Promise<void> {
   const info = JSON.parse(new TextDecoder().decode(await readEmbeddedData('raftlab-run'))) as RunInfo;
-  const { header, records } = decodeTrace(await readEmbeddedData('raftlab-trace'));
-  const run = new DecodedRun(info, records);
-  const model = Model.fromTrace(header, records, run, true, info.failure?.history);
+  const model = openRun(decodeTrace(await readEmbeddedData('raftlab-trace')), info);
 
   container.textContent = '';
-  mount(Report, { target: container, props: { model, run, info, lang } });
+  mount(Report, { target: container, props: { model, run: model.run!, info, lang } });
 }
 
 const container = document.getElementById('raftlab-player');

@@ -37,6 +37,7 @@ const en = {
   begin: 'The cluster is ready',
   idle: (leader: string) => `${leader} leads. Its heartbeats tell the others that it is alive.`,
   idleAlone: (leader: string) => `${leader} still leads, but its heartbeats reach no other server.`,
+  idleSingle: (leader: string) => `${leader} leads. It is the only member, so it is a majority by itself.`,
   idleWithOldLeader: (leader: string, term: number, old: string, oldTerm: number) =>
     `${leader} leads term ${term}. ${old} doesn’t know, and still leads term ${oldTerm}.`,
   /** The punctuation mark that ends a sentence. */
@@ -69,6 +70,7 @@ const en = {
   /** The short labels of events on the timeline. */
   short: {
     elected: (n: string) => `${n} elected`,
+    leads: (n: string) => `${n} leads`,
     steppedDown: (n: string) => `${n} steps down`,
     replaced: () => 'replaced',
     campaign: (n: string) => `${n}: candidate`,
@@ -236,7 +238,7 @@ const en = {
   } as Record<string, string>,
   /** The names of the kinds of events, keyed by MarkKind. */
   marks: {
-    elected: 'leader elected',
+    elected: 'new leader',
     steppedDown: 'leader steps down',
     replaced: 'entry replaced',
     committed: 'entry committed',
@@ -334,6 +336,9 @@ const en = {
     observe: (n: string, role: string, term: number, commit: number) =>
       `${n}: ${role}, term ${term}, commit ${commit}`,
     elected: (n: string, term: number) => `${n} is elected leader of term ${term}`,
+    becomesLeader: (n: string, term: number) => `${n} becomes leader of term ${term}`,
+    staysLeader: (n: string, term: number) => `${n} enters term ${term}, and still considers itself leader`,
+    asksForVotes: (n: string, term: number) => `${n} asks for votes in term ${term}`,
     campaign: (n: string, term: number) => `${n} becomes a candidate in term ${term}`,
     votes: (n: string, to: string, term: number) => `${n} votes for ${to} in term ${term}`,
     safe: (what: string) => (what ? `“${what}” is committed` : 'The new leader’s empty entry is committed'),
@@ -403,6 +408,7 @@ const zh: PlayerMessages = {
   begin: '集群已就绪',
   idle: (leader) => `${leader} 是领导者。它用心跳告诉其他服务器自己还活着。`,
   idleAlone: (leader) => `${leader} 仍是领导者，但没有任何服务器能收到它的心跳。`,
+  idleSingle: (leader) => `${leader} 是领导者。它是唯一的成员，自己就是多数派。`,
   idleWithOldLeader: (leader, term, old, oldTerm) =>
     `${leader} 是任期 ${term} 的领导者。${old} 不知情，仍是任期 ${oldTerm} 的领导者。`,
   stop: '。',
@@ -429,6 +435,7 @@ const zh: PlayerMessages = {
   leads: (n, term) => `${n} 是任期 ${term} 的领导者`,
   short: {
     elected: (n) => `${n} 当选`,
+    leads: (n) => `${n} 任领导者`,
     steppedDown: (n) => `${n} 退位`,
     replaced: () => '被覆盖',
     campaign: (n) => `${n} 参选`,
@@ -599,7 +606,7 @@ const zh: PlayerMessages = {
     exit: '自行退出',
   },
   marks: {
-    elected: '选出领导者',
+    elected: '新领导者',
     steppedDown: '领导者退位',
     replaced: '条目被覆盖',
     committed: '条目被提交',
@@ -678,6 +685,9 @@ const zh: PlayerMessages = {
     inTerm: (n, term) => `${n} 在任期 ${term}`,
     observe: (n, role, term, commit) => `${n}：${role}，任期 ${term}，提交 ${commit}`,
     elected: (n, term) => `${n} 当选任期 ${term} 的领导者`,
+    becomesLeader: (n, term) => `${n} 成为任期 ${term} 的领导者`,
+    staysLeader: (n, term) => `${n} 进入任期 ${term}，仍自认为是领导者`,
+    asksForVotes: (n, term) => `${n} 在任期 ${term} 请求投票`,
     campaign: (n, term) => `${n} 在任期 ${term} 成为候选人`,
     votes: (n, to, term) => `${n} 在任期 ${term} 投票给 ${to}`,
     safe: (what) => (what ? `“${what}”已提交` : '新领导者的空条目已提交'),

@@ -128,6 +128,7 @@ export interface CardLine {
  * The kinds of notable events. The less obvious ones are:
  * - broken: a property is violated.
  * - cause: the step that explains a failure, such as a broken rule of Raft.
+ * - elected: a server becomes leader of a term. A student's server may do so without winning an election.
  * - steppedDown: a leader becomes a follower without a crash.
  * - replaced: a server overwrites entries of its log.
  * - request: a server receives a request, such as a call of Start.
@@ -169,7 +170,9 @@ export interface Mark {
   node: number;
   /** Whether this is the first event that differs from the run before the learner's last edit. */
   differs?: boolean;
-  /** The grader's sentence, if this event is the cause of the failure. */
+  /** The term of a candidacy or a vote that is known only from a message. */
+  term?: number;
+  /** The grader's sentence, if this event is a mistake that the report of the failure shows. */
   cause?: Text;
 }
 
@@ -510,7 +513,7 @@ export class Model {
   failureMessage = '';
   /** The time at which the test failed, in ns, if the page has the grader's report. */
   failedAt: number | undefined;
-  /** The time of the failure's cause, in ns, or Infinity if none is known. */
+  /** The time of the earliest mistake that the report shows, in ns, or Infinity if none is known. */
   causedAt = Infinity;
   /** The ID of the client operation whose timeout failed the test. */
   stuckOperation: number | undefined;
@@ -573,7 +576,7 @@ export class Model {
     this.keyframes.push(copyState(this.head));
   }
 
-  /** Returns the model of a complete trace. */
+  /** Returns the model of exactly these records. Pages use openRun, which also ends a run at its failure. */
   static fromTrace(
     header: TraceHeader,
     records: readonly TraceRecord[],
@@ -603,9 +606,11 @@ export class Model {
 
   private advance(state: ClusterState, r: TraceRecord): void {
     const changes = this.run?.logChanges.get(state.at);
+    const statusChanges = this.run?.statusChanges.get(state.at);
     const deadline = this.run?.deadlines.get(state.at);
     applyRecord(state, r);
     if (changes) for (const change of changes) applyLogChange(state, change);
+    if (statusChanges) for (const { server, to } of statusChanges) updateNode(state, server, to);
     if (deadline !== undefined) startTimer(state, r, deadline);
   }
 
@@ -632,7 +637,8 @@ export class Model {
       if (r.kind === Kind.LogWrite) this.reportsLogs = true;
       if (wasLeader && this.head.nodes[r.node]!.role !== Role.Leader) {
         const election = this.marks.findLast((k) => k.kind === 'elected' && k.node === r.node);
-        if (election) this.leadershipEnds.set(election.at, this.count - 1);
+        if (election && !this.leadershipEnds.has(election.at))
+          this.leadershipEnds.set(election.at, this.count - 1);
       }
 
       if (this.head.at % KEYFRAME_INTERVAL === 0) this.keyframes.push(copyState(this.head));
@@ -760,18 +766,18 @@ export class Model {
   /** Returns the mark of record number `at`, for the caller to change. If there is none, it adds one. */
   ensureMark(at: number, kind: MarkKind): Mark {
     const { t, node } = this.record(at)!;
-    const last = this.marks.findLastIndex((k) => k.at <= at);
-    if (this.marks[last]?.at !== at) this.marks.splice(last + 1, 0, { at, t, kind, node });
+    let next = countBefore(this.marks, (k) => k.at <= at);
+    if (this.marks[next - 1]?.at !== at) this.marks.splice(next++, 0, { at, t, kind, node });
     this.version++;
     // If a record has several marks, the caption shows the last one.
-    return this.marks.findLast((k) => k.at === at)!;
+    return this.marks[next - 1]!;
   }
 
-  /** Makes record number `at` the cause of the failure, with the given caption. */
+  /** Makes record number `at` a mistake that the report of the failure shows, with the given caption. */
   addCause(at: number, caption: Text): void {
     const mark = this.ensureMark(at, 'cause');
     mark.cause = caption;
-    this.causedAt = mark.t;
+    this.causedAt = Math.min(this.causedAt, mark.t);
   }
 
   /**
@@ -809,8 +815,10 @@ export class Model {
         const before = this.head.nodes[r.node];
         if (!before) break;
 
+        // The variables of a student's server show a change before GetState does, which reports only changes.
+        const followsVariables = Boolean(this.run?.statusChanges.size);
         const roleOrTermChanged =
-          !before.observed || before.role !== status.role || before.term !== status.term;
+          followsVariables || !before.observed || before.role !== status.role || before.term !== status.term;
         // The first full status after a restart contains the vote that the server loaded from its disk.
         const votesAreKnown = before.full && status.full;
         const votedForPeer = status.vote >= 0 && status.vote < this.servers && status.vote !== r.node;

@@ -110,6 +110,12 @@ export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): {
     if (!s.cut.includes(1)) return { what: m.healed, why: '' };
   }
 
+  if (keyEvent.term) {
+    const n = nodeName(model, r.node);
+    if (keyEvent.kind === 'campaign') return { what: m.say.asksForVotes(n, keyEvent.term), why };
+    return { what: m.say.votes(n, nodeName(model, r.peer), keyEvent.term), why };
+  }
+
   const replacement = findIncludedReplacement(model, keyEvent);
   if (replacement) {
     const entries = describeOverwritten(m, model, replacement.at);
@@ -138,6 +144,8 @@ export function idleCaption(m: PlayerMessages, model: Model, state: ClusterState
 
   const oldTerm = oldLeader === undefined ? term : state.nodes[oldLeader]!.term;
   if (oldTerm < term) return m.idleWithOldLeader(name, term, nodeName(model, oldLeader!), oldTerm);
+
+  if (model.members(leader, state.nodes[leader]!).join() === '1') return m.idleSingle(name);
 
   const isHeard = state.nodes
     .slice(0, model.servers)

@@ -240,6 +240,16 @@ export const textWidth = (text: string, fontSize: number): number =>
     0,
   );
 
+/** Shortens a server's line of text to the width of its log, so that it doesn't run into its neighbour's. */
+export function fitNote(note: string, { logWidth, radius }: Pick<Layout, 'logWidth' | 'radius'>): string {
+  const fits = (text: string): boolean => textWidth(text, stageSizes(radius).noteHeight - 2) <= logWidth;
+  if (fits(note)) return note;
+
+  const kept = [...note];
+  while (kept.length > 0 && !fits(`${kept.join('')}…`)) kept.pop();
+  return `${kept.join('')}…`;
+}
+
 export const boxAround = ({ x, y }: Point, width: number, height: number): Box => ({
   x: x - width / 2,
   y: y - height / 2,

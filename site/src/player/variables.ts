@@ -1,7 +1,7 @@
 // This file stores the values that the variables of a student's servers had during a run, in memory and on disk.
 // VariablesTable.svelte shows them. A variable is called a field, and identified by its index in Variables.fields.
 import type { VariablesInfo } from '../base/go.d.ts';
-import { lastIndexBefore } from './decodedRun.ts';
+import { lastIndexBefore } from './binarySearch.ts';
 
 export type { VariablesInfo } from '../base/go.d.ts';
 

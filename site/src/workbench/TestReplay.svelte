@@ -5,11 +5,11 @@
   import type { Lang } from '../base/lang.ts';
   import type { CompiledProgram, Failure, Run, RunInfo } from '../grader/api.ts';
   import type { GraderWorker } from '../grader/grader.ts';
-  import { DecodedRun, type ExplainedFailure } from '../player/decodedRun.ts';
-  import { Model } from '../player/model.ts';
+  import type { ExplainedFailure } from '../player/decodedRun.ts';
+  import type { Model } from '../player/model.ts';
   import Replay from '../player/Replay.svelte';
+  import { openRun, traceOf } from '../player/recordedRun.ts';
   import { reportMessages } from '../player/reportMessages.ts';
-  import { decodeTrace } from '../player/trace.ts';
   import { codeMessages } from './messages.ts';
   import { replaysOnRequest } from './testRows.ts';
   import type { WorkerPool } from './workerPool.ts';
@@ -47,21 +47,16 @@
   });
   const searching = $derived(failure !== undefined && !explained);
 
-  interface Recording {
-    model: Model;
-    variables: RunInfo['variables'];
-  }
-  let recording = $state.raw<Recording>();
+  let recording = $state.raw<Model>();
   let error = $state('');
   let isRequested = $state(false);
   const awaitsRequest = $derived(replaysOnRequest(failure) && !isRequested);
 
-  async function record(worker: GraderWorker, { options, wasm }: CompiledProgram): Promise<Recording> {
+  async function record(worker: GraderWorker, { options, wasm }: CompiledProgram): Promise<Model> {
     await worker.open(options, wasm);
     const info = await worker.callJson<RunInfo & { trace: string }>('recording', JSON.stringify(run));
-    const { header, records } = decodeTrace(Uint8Array.from(atob(info.trace), (c) => c.charCodeAt(0)));
-    const model = Model.fromTrace(header, records, new DecodedRun(info, records), true, failure?.history);
-    return { model, variables: info.variables };
+    const shown = explained ?? failure;
+    return openRun(traceOf(info), { ...info, ...(shown && { failure: shown }) });
   }
 
   // The player opens at the cause, so the recording waits for it. Any result ends the worker, by rerunning this effect.
@@ -83,16 +78,7 @@
   });
 </script>
 
-<Replay
-  {lang}
-  failure={explained ?? failure}
-  {searching}
-  model={recording?.model}
-  variables={recording?.variables}
-  {ongo}
-  {heading}
-  {actions}
->
+<Replay {lang} failure={explained ?? failure} {searching} model={recording} {ongo} {heading} {actions}>
   {#snippet placeholder()}
     {#if error}
       <span role="alert">{texts.notRecorded(error)}</span>

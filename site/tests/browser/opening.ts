@@ -20,9 +20,10 @@ export async function assertOpeningVisible(
   const blocks = view.locator('> :not(.evidence)').filter({ visible: true });
   const visible = normalize((await blocks.allInnerTexts()).join(' '));
 
-  const { message, keyEvidence = [], cause, keyHistory, conclusion, evidence, property } = failure;
+  const { message, keyEvidence = [], cause, also = [], keyHistory, conclusion, evidence, property } = failure;
   const contradiction = keyHistory?.rows.find((row) => row.mark)?.mark;
   const sentences = [message, ...keyEvidence, cause?.what, contradiction ?? conclusion, evidence?.[0]];
+  sentences.push(...also.map((further) => further.what));
   const place = cause?.place && `${cause.place.file}:${cause.place.line}`;
   const aboutCode = [place, cause?.place?.label[lang], cause?.omission?.what[lang], cause?.lines?.[0]?.file];
   for (const want of [...sentences.map((s) => s?.[lang]), ...aboutCode, property])
@@ -30,7 +31,7 @@ export async function assertOpeningVisible(
 
   assert.equal(
     await view.locator('.cause.proven').count(),
-    cause?.kind === 'wrong' ? 1 : 0,
+    cause?.kind === 'wrong' && also.length === 0 ? 1 : 0,
     'proof or guess',
   );
 }

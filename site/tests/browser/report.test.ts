@@ -43,6 +43,39 @@ test('the first screen has the cause next to the stage, which marks the cause’
   await page.close();
 });
 
+test('the replay opens in the term of the lost vote, and stops at the second vote', async () => {
+  const { page } = await views.open('election');
+  await page.locator('.stage [data-name=S0] .term', { hasText: 'T2' }).waitFor();
+
+  const captions = [];
+  for (let i = 0; i < 4; i++) {
+    await page.getByRole('button', { name: 'One event forward' }).click();
+    captions.push(await page.innerText('.caption'));
+  }
+  assert.ok(
+    captions.some((caption) => caption.startsWith('S0 votes for S2 in term 2')),
+    String(captions),
+  );
+  await page.close();
+});
+
+test('each of two mistakes leads to its own step, and neither is drawn as the cause', async () => {
+  const bug = 'old-append-reply-counted';
+  const failure = views.writePair(bug, 'deposed-leader-finishes-rounds', 'partition/old_answers');
+  const { page, errors } = await views.open(bug);
+  await assertOpeningVisible(page, failure);
+  assert.deepEqual(await page.locator('.finding .number').allInnerTexts(), ['1.', '2.']);
+
+  for (const [i, mistake] of [...[failure.cause!, ...failure.also!].entries()].reverse()) {
+    await page.locator('.finding button').nth(i).click();
+    await page.locator('.caption .is-cause', { hasText: mistake.what!.en }).waitFor();
+    await page.locator('.chain .is-cause [aria-current]', { hasText: mistake.what!.en }).waitFor();
+  }
+  assert.deepEqual(await findAxeViolations(page, { where: '.failure' }), []);
+  assert.deepEqual(errors, []);
+  await page.close();
+});
+
 test('a quote of code has a short name, and each button is large enough', async () => {
   const { page } = await views.open('election');
   await page.getByRole('group', { name: 'Code', exact: true }).first().waitFor();

@@ -50,8 +50,18 @@ export class Views {
       ...readFolder(`${root}grader/testdata/correct-kv`),
     };
     const student = this.cli.folder(withPlantedBug(service, bug, 'bugs-kv').files);
-    const args = ['--lab', lab, '--run', `^${test}$`];
-    this.write(bug, student, ...args);
+    return this.writeFailure(bug, student, '--lab', lab, '--run', `^${test}$`);
+  }
+
+  /** Plants a pair of bugs of the table of verdicts in the correct Raft, and otherwise works like writeService. */
+  writePair(failing: string, harmless: string, test: string): StoredFailure {
+    const withFirst = withPlantedBug(readFolder(`${root}grader/testdata/correct`), failing).files;
+    const student = this.cli.folder(withPlantedBug(withFirst, harmless, 'pairs').files);
+    return this.writeFailure(failing, student, '--run', `^${test}$`);
+  }
+
+  private writeFailure(name: string, student: string, ...args: string[]): StoredFailure {
+    this.write(name, student, ...args);
     return this.cli
       .json(student, ...args, '--seeds', SEEDS)
       .parts.flatMap((p) => p.tests)

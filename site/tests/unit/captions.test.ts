@@ -191,6 +191,15 @@ test('all rings have one scale, so a shorter timeout has a shorter ring', () => 
   assert.deepEqual(ringsAfter(timeout(100, 1, 200)), [0.75, 1, 0], 'the scale follows the setting');
 });
 
+test('the only member of a cluster has nobody to reach', () => {
+  const model = new Model(1, 0);
+  model.append([bootAt(0, 0), statusAt(1, 0, { role: Role.Leader })]);
+  assert.equal(
+    idleCaption(playerMessages('en'), model, model.stateAfter(model.count)),
+    'S1 leads. It is the only member, so it is a majority by itself.',
+  );
+});
+
 test('the caption doesn’t claim that anybody hears an isolated leader', async () => {
   for (const [actions, wanted] of [
     [['crash S1'], 'S0 leads. Its heartbeats tell the others that it is alive.'],

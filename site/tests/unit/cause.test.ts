@@ -4,7 +4,8 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { failureHighlight, ProgramModel } from '../../src/livecluster/model.ts';
 import {
-  endAtFailure,
+  findCauseRecord,
+  findEventRecord,
   findRowRecord,
   markCause,
   markSharedCause,
@@ -17,6 +18,7 @@ import { operationCard } from '../../src/player/failureLabels.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
 import { eventCaption, keyEventsOf } from '../../src/player/playback.ts';
+import { openRun } from '../../src/player/recordedRun.ts';
 import {
   decodeTrace,
   Kind,
@@ -69,6 +71,54 @@ test('the broken rule is a stop with its own caption, and the replay opens there
     const stop = keyEventsOf(model).find((k) => k.at === 1)!;
     assert.equal(eventCaption(playerMessages('zh'), model, stop).what, what.zh, name);
   }
+});
+
+test('an ID tells apart the steps that a server takes at one instant', () => {
+  const model = runWith([Receive, Send, Drop, Send, Receive, Send, Crash, Boot, Send], failureAt(9));
+  const cases: [string, object | undefined, number][] = [
+    ['a record of the first step', { record: 1 }, 3],
+    ['a statement after a lost message', { record: 2, nth: 4 }, 3],
+    ['a statement of the second step', { record: 4, nth: 1 }, 5],
+    ['the restart', { record: 7, nth: 2 }, 8],
+    ['a stored result without an ID', undefined, 5],
+    ['an ID that the run lacks', { record: 99 }, 5],
+  ];
+  for (const [name, step, want] of cases) {
+    const failure = failureAt(9, { cause: { rule: 'rule', time: 5, server: 1, what, step } });
+    assert.equal(findCauseRecord(model, failure, failure.cause!), want, name);
+  }
+  assert.equal(findEventRecord(model, { time: 5, server: 1, step: { record: 6 } }), 6, 'the crash itself');
+});
+
+test('each of several mistakes is a stop, a row of the timeline and a part of a shared trace', () => {
+  const mistake = (name: string, record: number) => {
+    const text = { en: `${name}.`, zh: `${name}。` };
+    return { rule: name, kind: 'wrong', time: 5, server: 1, step: { record }, what: text, title: text };
+  };
+  const also = [mistake('B', 0), mistake('C', 1)];
+  const failure = failureAt(5, { cause: mistake('A', 2), also, opening: {}, steps: [{ time: 1 }] });
+  const captionsIn = (model: Model) =>
+    keyEventsOf(model).flatMap((k) => (k.cause ? [[k.at, k.cause.en]] : []));
+
+  const model = runWith([Receive, Send, Receive, Send], failure);
+  assert.equal(markCause(model, failure), 3, 'the replay opens at number 1');
+  assert.deepEqual(captionsIn(model), [
+    [1, 'B. C.'],
+    [3, 'A.'],
+  ]);
+  assert.deepEqual(
+    timelineOf(failure).map((row) => row.what?.en),
+    [undefined, 'A.', 'B.', 'C.'],
+  );
+
+  const header = '{"servers":3,"clients":0}';
+  const trace = Buffer.from(`RAFTLAB\x01${String.fromCharCode(header.length)}${header}${'\0'.repeat(33)}`);
+  const shared = runWith([Receive, Send, Receive, Send], failure);
+  markSharedCause(shared, decodeTrace(withSharedCause(trace, failure)).header);
+  assert.deepEqual(
+    captionsIn(shared).map(([at]) => at),
+    [1, 3],
+  );
 });
 
 test('a panic and a failure without a cause open at the violation', () => {
@@ -182,6 +232,8 @@ test('a shared trace with a missing or malformed cause marks none', () => {
     '{"time":5,"server":1,"title":null}',
     `{"time":"5","server":1,"title":${title}}`,
     `{"time":5,"server":99,"title":${title}}`,
+    `{"time":5,"server":1,"step":{"record":"0"},"title":${title}}`,
+    '{"also":[null,7]}',
   ]) {
     const header = { extra: { cause } } as unknown as TraceHeader;
     const model = runWith([Send], failureAt(9));
@@ -191,10 +243,13 @@ test('a shared trace with a missing or malformed cause marks none', () => {
 });
 
 test('a stalled run ends at the time of its failure, although its trace goes on', () => {
-  const model = new Model(3, 0, undefined, true);
-  model.append([newRecord(5, Receive), newRecord(12, Send), newRecord(14, Violation)]);
-  assert.equal(endAtFailure(model, 14), undefined);
-  assert.equal(endAtFailure(model, 9), 1);
+  const records = [newRecord(5, Receive), newRecord(12, Send), newRecord(14, Violation)];
+  const open = (failedAt: string): Model =>
+    openRun({ header: { servers: 3, clients: 0, extra: { failedAt } }, records });
+  for (const ignored of ['14', '99', '', '-1', 'soon'])
+    assert.deepEqual(open(ignored).records, records, ignored);
+
+  const model = open('9');
   assert.deepEqual(model.records, [newRecord(5, Receive), newRecord(9, Violation)]);
   assert.deepEqual(
     model.marks.map((k) => [k.kind, k.at, k.t]),
