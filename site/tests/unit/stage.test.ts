@@ -4,15 +4,25 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import type { LogChange } from '../../src/base/go.d.ts';
-import { DecodedRun, type RunInfo } from '../../src/player/decodedRun.ts';
+import type { RunInfo } from '../../src/player/decodedRun.ts';
 import { formatEntry } from '../../src/player/describe.ts';
 import { failureSpotlight, findLogEvidence } from '../../src/player/failureSpotlight.ts';
+import { termColourIndex, termTextColour } from '../../src/player/format.ts';
 import { visibleLegendItems } from '../../src/player/legendItems.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { Model, type NodeState, newNode } from '../../src/player/model.ts';
 import { eventCaption, keyEventsOf } from '../../src/player/playback.ts';
+import { openRun, traceOf } from '../../src/player/recordedRun.ts';
+import {
+  boxAround,
+  computeStageLayout,
+  fitNote,
+  overlap,
+  stageSizes,
+  textWidth,
+} from '../../src/player/stageLayout.ts';
 import { commandText, describeLog, isLit, layOutLog } from '../../src/player/stageLog.ts';
-import { decodeTrace, Kind } from '../../src/player/trace.ts';
+import { Kind } from '../../src/player/trace.ts';
 import { Variables } from '../../src/player/variables.ts';
 import { divideFurther } from '../../src/playground/divide.ts';
 
@@ -23,8 +33,7 @@ function openCase(file: string, editLogs = (logs: LogChange[]) => logs) {
   const json = gunzipSync(readFileSync(new URL(file, RUNS))).toString();
   const info = JSON.parse(json) as RunInfo & { trace: string };
   info.variables!.logs = editLogs(info.variables!.logs ?? []);
-  const { header, records } = decodeTrace(Uint8Array.from(Buffer.from(info.trace, 'base64')));
-  const model = Model.fromTrace(header, records, new DecodedRun(info, records), true);
+  const model = openRun(traceOf(info), info);
 
   const { at } = model.marks.find((k) => k.kind === 'broken')!;
   const evidence = findLogEvidence(m, model, at);
@@ -167,11 +176,11 @@ test('dividing nine servers twice leaves three parts, and the client with the se
   assert.equal(parts.join('/'), '3,4,5/0,1,2/6,7,8,9');
 });
 
-test('each case’s replay goes straight to its first leader, and ends at the violation', () => {
+test('each case’s replay goes straight to its first election, and ends at the violation', () => {
   for (const file of readdirSync(RUNS)) {
     const { model } = openCase(file);
     const stops = keyEventsOf(model);
-    assert.equal(stops.find((k) => k.kind !== 'network')!.kind, 'elected', file);
+    assert.equal(stops.find((k) => k.kind !== 'network')!.kind, 'campaign', file);
     assert.equal(stops.at(-1)!.kind, 'broken', file);
     for (const { record, refused } of model.run!.proposals)
       assert.equal(
@@ -189,4 +198,29 @@ test('the replay of Figure 8 stops at the wrong commit', () => {
     commits.map((k) => eventCaption(m, model, k).what),
     ['S3 applies entry 1: 1001', 'S3 applies entry 2: 1002'],
   );
+});
+
+test('the prints of seven servers stay clear of each other', () => {
+  const print = 'Server 4 STARTS an ele…';
+  for (const width of [358, 720, 1300]) {
+    const layout = computeStageLayout(7, 0, new Uint8Array(49), { width, height: 448, inset: 0 }, false);
+    const note = fitNote(print, layout);
+    assert.ok(note.length > 6 && print.startsWith(note.slice(0, -1)), note);
+    const noteWidth = textWidth(note, stageSizes(layout.radius).noteHeight - 2);
+    const boxes = layout.positions.map((p) => boxAround(p, noteWidth, 15));
+    for (const a of boxes) for (const b of boxes) assert.ok(a === b || overlap(a, b) === 0, `width ${width}`);
+  }
+});
+
+test('each of the first 16 terms has its own colour', () => {
+  const css = readFileSync(new URL('../../src/player/tokens.css', import.meta.url), 'utf8');
+  const colours = Array.from({ length: 16 }, (_, i) => {
+    const index = termColourIndex(i + 1);
+    assert.ok(
+      css.includes(`.t${index} {\n  --t: var(--t${index});\n  --on: ${termTextColour(i + 1)};`),
+      `t${index}`,
+    );
+    return new RegExp(`--t${index}: (#\\w+);`).exec(css)![1];
+  });
+  assert.equal(new Set(colours).size, 16);
 });
