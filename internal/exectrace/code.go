@@ -101,7 +101,22 @@ func Parse(files []File) *Code {
 			return true
 		})
 	}
+	c.keepCallsWithEffects()
 	return c
+}
+
+// keepCallsWithEffects corrects the statements that only look like prints, such as rf.resetTimer("term %d", term). The
+// student's function that they call changes the server's state.
+func (c *Code) keepCallsWithEffects() {
+	hasEffects := c.FunctionsReaching(func(s *Statement) bool {
+		return !s.InPrinter() && (s.WritesField() || s.Sends() || s.Call("Reset", "Signal", "Broadcast", "Save") != nil)
+	})
+	for _, s := range c.Statements {
+		if s.isNoise && s.Calls != nil {
+			name := Callee(s.Calls[0])
+			s.isNoise = !hasEffects[name] || printFuncName.MatchString(name)
+		}
+	}
 }
 
 func (c *Code) addFields(t *ast.TypeSpec) {

@@ -161,15 +161,25 @@ func TestAnyMemoryCanBeRead(t *testing.T) {
 	}
 }
 
-// Traces omit statements that only print ("noise"). A call that prints and then ends the program must be kept.
-func TestACallThatEndsTheProgramIsNoNoise(t *testing.T) {
+// Traces omit statements that only print ("noise"). A call that also ends the program or changes a field must be kept.
+func TestACallWithAnEffectIsNoNoise(t *testing.T) {
+	const functions = `
+		func (rf *Raft) resetBecause(format string, a ...any) { rf.reset() }
+		func (rf *Raft) reset() { rf.deadline = time.Now() }
+		func (rf *Raft) say(format string, a ...any) { rf.debugf(format, a...) }
+		func (rf *Raft) debugf(format string, a ...any) { rf.lines++ }`
 	for call, noise := range map[string]bool{
 		`log.Printf("%d", n)`:         true,
 		`log.Fatalf("%d", n)`:         false,
 		`log.Panicf("%d", n)`:         false,
 		`panic(fmt.Sprintf("%d", n))`: false,
+
+		`rf.resetBecause("%d", n)`:       false,
+		`rf.resetBecause(fmt.Sprint(n))`: false,
+		`rf.say("%d", n)`:                true,
+		`rf.debugf("%d", n)`:             true,
 	} {
-		c := Parse([]File{{Path: "a.go", Data: []byte("package a\nfunc f() { " + call + " }")}})
+		c := Parse([]File{{Path: "a.go", Data: []byte("package a\nfunc f() { " + call + " }" + functions)}})
 		if got := c.Statements[0].isNoise; got != noise {
 			t.Errorf("%s: noise is %v, want %v", call, got, noise)
 		}
