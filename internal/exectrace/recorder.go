@@ -26,8 +26,8 @@ type Recorder struct {
 	// Follows, if not nil, chooses the variables to trace from Trace.Variables, whenever a server starts. Reading the
 	// variables after each basic block is the main cost of a trace.
 	Follows func(*Trace) []Variable
-	// Stacks requests the stacks of all goroutines at the end of the trace. They are not collected if the cost limit
-	// is reached first.
+	// Stacks requests the stacks of all goroutines at the end of the trace, and the records of locks. The stacks are
+	// not collected if the cost limit is reached first.
 	Stacks bool
 
 	trace           Trace
@@ -73,6 +73,7 @@ func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
 		history: map[variableKey][]Version{}, kinds: map[Variable]reflect.Kind{}, optional: map[Variable]bool{},
 		isText: map[Variable]bool{}, requestsByID: map[requestID]*Request{}, cut: map[[2]int]bool{},
+		locks: map[int]*lockTable{},
 	}
 	return &Recorder{
 		trace: t, until: until, limit: limit, running: map[int]sim.Server{},
@@ -105,6 +106,7 @@ func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 		s.program = s.Server.(host.Probed)
 		s.program.SetProbe(s.probe)
 		r.running[node] = s.Server
+		r.trace.locks[node] = newLockTable()
 		return s
 	}
 }
@@ -326,6 +328,9 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 		return
 	case number == instrument.ProbeServeCall, number == instrument.ProbeServeTest:
 		s.beginHandler(goroutine, requestID{m.word(uint64(sp) + 2*wordSize), number == instrument.ProbeServeTest})
+		return
+	case instrument.ProbeLock <= number && number <= instrument.ProbeUnlock:
+		s.watchLock(m, number, goroutine, uint64(sp))
 		return
 	case instrument.ProbeStart <= number && number < instrument.ProbeBlock:
 		s.watchCall(m, number, goroutine, uint64(sp))

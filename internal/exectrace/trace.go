@@ -50,7 +50,8 @@ type Trace struct {
 	records      []record
 	goroutines   []Goroutine // by ID
 	requestsByID map[requestID]*Request
-	cut          map[[2]int]bool // by sender and receiver
+	cut          map[[2]int]bool    // by sender and receiver
+	locks        map[int]*lockTable // by node
 	states       []State
 	optional     map[Variable]bool // variables of a type such as *int, for which 0 may mean nil
 	isText       map[Variable]bool // variables of a string type, whose versions have a text

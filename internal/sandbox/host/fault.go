@@ -172,7 +172,7 @@ func TrimStack(text string) string {
 // Dump formats the answer to a "dump" request: the locks that are held, and the stacks of
 // the goroutines that run the student's code.
 func Dump(data []byte) string {
-	locks, stacks, _ := strings.Cut(string(data), "\n\n")
+	locks, stacks, _ := strings.Cut(string(markLoops(data)), "\n\n")
 	if locks == "" {
 		return TrimStack(stacks)
 	}

@@ -70,11 +70,22 @@ func pairUp(texts []string) []Field {
 func (s *server) Goroutines() string {
 	for _, e := range s.inspect(wire.Frame{Kind: wire.EvDump}) {
 		if e.Kind == sim.Respond {
-			return Dump(pausedByKit.ReplaceAll(e.Data, []byte("[paused by the test]:\n$1")))
+			return Dump(pausedByKit.ReplaceAll(markLoops(e.Data), []byte("["+Paused+"]:\n$1")))
 		}
 	}
 	return ""
 }
+
+// These states replace the sleep or the select with which the kit blocks a goroutine. Only an Inspector shows Paused.
+const (
+	Paused  = "paused by the test"
+	Looping = "in a busy loop" // the loop doesn't wait, so the kit interrupts it to let virtual time pass
+)
+
+// inBusyLoop is like pausedByKit, for a goroutine that is Looping.
+var inBusyLoop = regexp.MustCompile(`\[sleep.*\].*:\n(?:(?:runtime\.|time\.Sleep\().*\n.*\n)*(.*/sched\.\(\*Loop\)\.)`)
+
+func markLoops(dump []byte) []byte { return inBusyLoop.ReplaceAll(dump, []byte("["+Looping+"]:\n$1")) }
 
 // pausedByKit matches the top of a goroutine's stack if the kit has paused it. Dump hides the kit's frames, so the
 // pause would look like a Sleep or a select in the student's code. The submatch is the first frame of the kit.

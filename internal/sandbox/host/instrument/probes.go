@@ -24,6 +24,10 @@ const (
 	ProbeGo               // runtime.newproc1 returns; the parent goroutine is at SP+8, and the new one at SP+32
 	ProbeServeCall        // the goroutine begins to handle an RPC, whose message ID is at SP+16
 	ProbeServeTest        // the goroutine begins to handle a request of the test, whose ID is at SP+16
+	ProbeLock             // the goroutine calls Lock or RLock; the lock's address is at SP+8
+	ProbeLocked           // that call returns; the lock's address is at SP
+	ProbeTried            // TryLock or TryRLock returns; the lock's address is at SP, and the result at SP+8
+	ProbeUnlock           // the goroutine calls Unlock or RUnlock; the lock's address is at SP+8
 	ProbeStart            // Raft's Start is called, unless its blocks have probes; the command is an interface value at SP+16
 	ProbeSend             // a goroutine begins to send on a channel
 	ProbeReceive          // a goroutine begins to receive from a channel
@@ -33,6 +37,7 @@ const (
 
 const (
 	startHook       = ".__Raft_.Start" // name suffix of (*Raft).Start in a module
+	kitSync         = "kit_sync."      // precedes the names in the kit's package sync
 	goroutineGlobal = 2                // index of the global in which Go keeps the current goroutine
 )
 
@@ -93,9 +98,16 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 		f, known := offsets[i]
 		_, inKit, _ := strings.Cut(name, kitGuest)
 		kitProbe, hasKitProbe := kitProbes[inKit]
+		_, inSync, _ := strings.Cut(name, kitSync)
 		switch first := table.lines(f, 1); {
 		case hasKitProbe:
 			return p.probeEntry(src, kitProbe)
+		case inSync == "__Mutex_.Lock", inSync == "__RWMutex_.Lock", inSync == "__RWMutex_.RLock":
+			return p.probeEntry(p.probeReturns(src, ProbeLocked), ProbeLock)
+		case inSync == "__Mutex_.TryLock", inSync == "__RWMutex_.TryLock", inSync == "__RWMutex_.TryRLock":
+			return p.probeReturns(src, ProbeTried)
+		case inSync == "__Mutex_.Unlock", inSync == "__RWMutex_.Unlock", inSync == "__RWMutex_.RUnlock":
+			return p.probeEntry(src, ProbeUnlock)
 		case name == goruntime.PollOneoff:
 			return p.probeEntry(src, ProbeIdle)
 		case name == goruntime.Goexit:
