@@ -47,8 +47,9 @@ type Cause struct {
 	// Lines lists up to three lines around which to quote the code, the most relevant first. They ran near the mistake,
 	// or declare something that it involves. Being listed here is no claim that a line is wrong.
 	Lines []CauseLine `json:"lines,omitempty"`
-	// Paths holds the code that ran around Lines, in the order of execution. A path's title names the server and the
-	// time. A cause without an execution trace has no paths.
+	// Paths holds the code that ran around Lines, in the order of execution. If a later step only follows from an
+	// assignment, the assignment's path comes last instead. A path's title names the server and the time.
+	// A cause without an execution trace has no paths.
 	Paths []Path `json:"paths,omitempty"`
 	// Stack is the stack trace of the goroutine that holds the lock in a deadlock, if it is known.
 	Stack string `json:"stack,omitempty"`

@@ -23,6 +23,8 @@ type Spot struct {
 	IsFinal bool      // the statement never finished, because it panicked or blocked
 	// IsExtra adds only the statement's line to the quote of the earlier spots, so that it pushes out no other code.
 	IsExtra bool
+	// IsOrigin is set for an earlier step from which the other spots follow. Its path comes last, where a report ends.
+	IsOrigin bool
 }
 
 // An excerpt is a segment that is being turned into a Path.
@@ -41,14 +43,9 @@ type candidate struct {
 	rank     int // for SourceLine.Rank
 }
 
-// Quote returns the paths through a few spots, in the order of execution. Spots in the same segment share a path.
-// Quote ignores the nodes and times in q.
+// Quote returns the paths through a few spots, in the order of execution, except for an origin. Spots in the same
+// segment share a path. Quote ignores the nodes and times in q.
 func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []grader.Path) {
-	final := -1
-	if i := slices.IndexFunc(spots, func(s Spot) bool { return s.IsFinal }); i >= 0 {
-		final = spots[i].At
-	}
-
 	var excerpts []*excerpt
 	r := newReader(t, q)
 	for _, spot := range spots {
@@ -56,7 +53,7 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []grader.Path) {
 		isExtra := spot.IsExtra && excerpts != nil
 		if i < 0 {
 			i = len(excerpts)
-			excerpts = append(excerpts, r.forNode(int(t.Marks[spot.At].Server)).newExcerpt(spot, final))
+			excerpts = append(excerpts, r.forNode(int(t.Marks[spot.At].Server)).newExcerpt(spot, finalIn(t, spots, spot)))
 		}
 		if isExtra {
 			excerpts[i].pin(spot)
@@ -67,10 +64,23 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []grader.Path) {
 
 	rankRows(excerpts)
 	slices.SortFunc(excerpts, func(a, b *excerpt) int { return cmp.Compare(a.spot.At, b.spot.At) })
+	if i := slices.IndexFunc(excerpts, func(e *excerpt) bool { return e.spot.IsOrigin }); i >= 0 {
+		excerpts = slices.Concat(excerpts[:i], excerpts[i+1:], excerpts[i:i+1])
+	}
 	for _, e := range excerpts {
 		paths = append(paths, e.path())
 	}
 	return paths
+}
+
+// finalIn returns the position of the final spot in the goroutine of `spot`, or -1.
+func finalIn(t *exectrace.Trace, spots []Spot, spot Spot) int {
+	for _, s := range spots {
+		if s.IsFinal && t.Marks[s.At].Goroutine == t.Marks[spot.At].Goroutine {
+			return s.At
+		}
+	}
+	return -1
 }
 
 // unrelated is the distance of a row that only a verbose report shows.

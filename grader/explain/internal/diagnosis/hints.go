@@ -102,6 +102,17 @@ var (
 			"the request's last entry) (Figure 2, AppendEntries, rule 5).",
 		"请求与日志匹配之后，跟随者才能提交，而且只能提交到 min(leaderCommit, 请求中最后一个条目的索引)（图 2，AppendEntries 第 5 条）。")
 	hintApply = i18n.New(
+		"The service needs each index once and in order, and goes on after a snapshot's last index.",
+		"服务需要按顺序收到每个索引，且只收到一次；收到快照后，从快照的最后一个索引之后继续。")
+	hintAppliedCount = i18n.New(
+		"lastApplied counts what the service has got. It never decreases, and skips entries only if the service gets "+
+			"a snapshot that covers them (Figure 2, §7).",
+		"lastApplied 记录服务已经收到的进度。它不能减小；只有服务收到了包含某些条目的快照，它才能跳过这些条目（图 2、§7）。")
+	hintAppliedAfterRestart = i18n.New(
+		"After a restart, the service has only its snapshot. So lastApplied starts at the snapshot's last index, or "+
+			"at 0, and all later entries are applied again (Figure 2).",
+		"重启之后，服务只有快照里的内容。所以 lastApplied 要从快照的最后一个索引（没有快照则是 0）开始，之后的条目都要重新应用（图 2）。")
+	hintOneSender = i18n.New(
 		"The service needs each index once and in order, and goes on after a snapshot's last index. That is "+
 			"easiest if a single goroutine sends both entries and snapshots.",
 		"服务需要按顺序收到每个索引，且只收到一次；收到快照后，从快照的最后一个索引之后继续。最简单的做法是让同一个 goroutine 发送条目和快照。")
@@ -154,6 +165,17 @@ var (
 	hintDeferInLoop = i18n.New(
 		"In a loop, call Unlock at the end of each iteration, or move the loop's body into a separate function.",
 		"在循环里，要在每一轮结束时调用 Unlock，或者把循环体移到单独的函数里。")
+	hintLockOnce = i18n.New(
+		"A goroutine can't lock a Go mutex that it already holds. Unlock first, or call code that expects the lock "+
+			"to be held.",
+		"goroutine 不能对自己已经持有的 Go 互斥锁再次加锁。请先解锁，或者改为调用假定已经持锁的代码。")
+	hintLockOrder = i18n.New(
+		"Take the locks in the same order everywhere, or release one before you take the other.",
+		"在所有地方都按相同的顺序加锁，或者先释放一把锁再获取另一把。")
+	hintLoop = i18n.New(
+		"A loop is endless unless its body changes the condition or leaves the loop. To wait for another goroutine, "+
+			"use a channel or a sync.Cond.",
+		"如果循环体既不改变循环条件，也不跳出循环，这就是死循环。要等待其他 goroutine，请使用 channel 或 sync.Cond。")
 	hintUnlock = i18n.New(
 		"Every path out of a function must release its lock. A defer right after Lock covers them all.",
 		"函数的每条退出路径都必须释放锁。在 Lock 之后紧跟一个 defer 即可。")

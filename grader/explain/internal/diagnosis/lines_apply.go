@@ -31,19 +31,25 @@ func (r *replay) findApply(previousAt, at int) int {
 	return sends
 }
 
+// findOtherSender returns the send of a second goroutine that can have overtaken the message at a position, or been
+// overtaken by it. That goroutine was active since the previous message, or is still blocked in its send.
+func (r *replay) findOtherSender(previousAt, at int) int {
+	sends := r.findApply(previousAt, at)
+	for other, n := r.findOnServer(at, r.isApply), 0; other >= 0 && n < 100; other, n = r.findOnServer(other, r.isApply), n+1 {
+		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine &&
+			(other >= r.findOnServer(previousAt, r.isApply) || r.findLatest(other, at) == other) {
+			return other
+		}
+	}
+	return -1
+}
+
 // showApplyOrder returns the source lines that explain why a message on applyCh is out of order. `at` is the index of
 // that message in the execution trace. previousAt is the index of the previous message, or -1.
 func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
-	last, sends := r.findOnServer(at, r.isApply), r.findApply(previousAt, at)
-	v := r.Named.Applied
-
-	// Two goroutines that send on applyCh can overtake each other. Look for a second sender that was active since the
-	// previous message, or that is still blocked in its send.
-	for other, n := last, 0; other >= 0 && n < 100; other, n = r.findOnServer(other, r.isApply), n+1 {
-		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine &&
-			(other >= r.findOnServer(previousAt, r.isApply) || r.findLatest(other, at) == other) {
-			return r.showAction(r.skipHelpers(sends), r.skipHelpers(other))
-		}
+	sends, v := r.findApply(previousAt, at), r.Named.Applied
+	if other := r.findOtherSender(previousAt, at); other >= 0 {
+		return r.showAction(r.skipHelpers(sends), r.skipHelpers(other))
 	}
 
 	// Otherwise, look for the last change of lastApplied that was not an increment by one.

@@ -208,22 +208,6 @@ func (r *replay) markCommand(s *server) placeFinder {
 	}
 }
 
-// markApplyOrder is like markApply for a command that is out of order. If lastApplied was set to just below the
-// command's index, the sender only goes on from there, and that assignment is the place.
-func (r *replay) markApplyOrder(s *server, m applyMsg) placeFinder {
-	v, previousAt, at, sends := r.Named.Applied, s.appliedAt, r.now, r.markApply(s)
-	return func() *place.Place {
-		versions := r.Versions(s.id, v, at)
-		for i := len(versions) - 1; i > 0 && versions[i].At > previousAt; i-- {
-			now, before := versions[i].Element(0), versions[i-1].Element(0)
-			if now == m.index-1 && now != before+1 {
-				return cmp.Or(place.ChangesVariable(r.Trace, versions[i].At, v), sends())
-			}
-		}
-		return sends()
-	}
-}
-
 // markEarlyApply returns a placeFinder for a server that applies an entry too early. That is the statement that
 // committed the entry, or the send if the server had not even committed it.
 func (r *replay) markEarlyApply(s *server, index int64) placeFinder {

@@ -119,25 +119,41 @@ var applyOrder = &rule{
 		at := r.now
 		before := s.appliedAt
 		order := func() []Line { return r.showApplyOrder(s, before, at) }
+		var f *finding
 		switch {
 		case m.isWrongSnapshot(): // the rule wrongSnapshot reports this case
+			return
 		case m.Kind == sim.RecApplySnapshot && m.index < s.applied:
-			f := r.report(s, at, order, "applies-old-snapshot",
+			f = r.report(s, at, order, "applies-old-snapshot",
 				"Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
 				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied,
 			).marking(r.markApply(s))
-			if c := r.findOutdatedSnapshot(s, m.index); c != nil {
-				f.lines = func() []Line {
-					reads := r.findNext(s.id, c.Arrived, func(st *statement) bool { return st.Uses(c.request.Index.Name()) })
-					return append(r.showAction(reads), order()...)
-				}
-				f.hint = hintAppliedSnapshot
-			}
 		case r.isOutOfOrder(s, m) && r.findUnreadableSnapshot(s) < 0:
-			r.report(s, at, order, "applies-out-of-order",
+			f = r.report(s, at, order, "applies-out-of-order",
 				"Server %d sends index %d on applyCh, but the next index must be %d.",
 				"服务器 %d 向 applyCh 发送了索引 %d，但下一个索引应该是 %d。", m.index, s.applied+1,
-			).marking(r.markApplyOrder(s, m))
+			).marking(r.markApply(s))
+		default:
+			return
+		}
+
+		j := r.findJump(s, m)
+		if j != nil {
+			r.traceToJump(f, s, j)
+		} else if r.findOtherSender(before, at) >= 0 {
+			f.hint = hintOneSender
+		}
+
+		if c := r.findOutdatedSnapshot(s, m.index); c != nil && m.Kind == sim.RecApplySnapshot {
+			rest := f.lines
+			f.lines = func() []Line {
+				reads := r.showAction(r.findNext(s.id, c.Arrived, func(st *statement) bool { return st.Uses(c.request.Index.Name()) }))
+				for i := range reads {
+					reads[i].spot.IsOrigin = true
+				}
+				return append(reads, rest()...)
+			}
+			f.hint = hintAppliedSnapshot
 		}
 	},
 }
