@@ -279,9 +279,8 @@ func (s *search) traceFailure(ctx context.Context, e *examination, limit int) {
 	}
 
 	f, until := e.Failure, s.traceEnd(e)
-	e.trace = s.tracer.Repeat(ctx, e.test, e.run, tracer.Extent{
-		Until: until, Limit: limit, Stacks: diagnosis.ExplainedKind(f) == check.Liveness, Stop: until < f.Time,
-	})
+	isStuck := diagnosis.ExplainedKind(f) == check.Liveness || isDeadlock(f)
+	e.trace = s.tracer.Repeat(ctx, e.test, e.run, tracer.Extent{Until: until, Limit: limit, Stacks: isStuck, Stop: until < f.Time})
 	if e.trace == nil {
 		e.found.Unread = []i18n.Text{i18n.New(
 			"The run behaves differently when it is traced line by line, so no source line is shown.",
@@ -312,6 +311,12 @@ func (s *search) analyze(e *examination, trace *exectrace.Trace) {
 		s.findStuckHandler(e, trace)
 	}
 	s.findFlood(e, trace)
+
+	// Several goroutines can continue at once, and a short report has room for only one of their pauses.
+	paused := diagnosis.PauseBehind(e.newCause(), trace)
+	e.found.Note(diagnosis.Note{
+		Text: timeline.DescribePauseAt(trace, paused, e.Failure.Time, s.program.FirstStudentLine), IsFirst: true, HasLine: true,
+	})
 	s.quote(e.newCause(), e.test, trace)
 }
 
@@ -325,9 +330,9 @@ func (s *search) analyzeRaft(e *examination, trace *exectrace.Trace) {
 	f, schema := e.current(), s.program.MessageSchema()
 	var c *diagnosis.Cause
 	switch {
-	case diagnosis.BeatsTrace(f):
 	case isDeadlock(f):
-		c = diagnosis.Deadlock(trace, f.Stack, f.Server)
+		c = diagnosis.Deadlock(trace, f.Server, s.program.StudentStack)
+	case diagnosis.BeatsTrace(f):
 	case needsOnlyPath(f):
 		c = diagnosis.Panic(trace, f.Cause)
 	case diagnosis.HasOnlyStack(f):

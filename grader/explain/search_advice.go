@@ -31,6 +31,9 @@ func (a advisedRun) endTime() sim.Time {
 	switch {
 	case a.step != nil:
 		return a.step.Time
+	case a.isSlowStart():
+		// The test asks for the stacks 1 ms before the remark, and then unblocks the server by reading applyCh again.
+		return a.violation.Time - sim.Millisecond - 1
 	case a.violation != nil:
 		return a.violation.Time
 	}
@@ -41,6 +44,10 @@ func (a advisedRun) endTime() sim.Time {
 // run.
 func (a advisedRun) estimateRecords() float64 {
 	return float64(a.run.Records) * float64(a.endTime()) / float64(max(1, a.run.Virtual))
+}
+
+func (a advisedRun) isSlowStart() bool {
+	return a.violation != nil && a.violation.Property == check.StartReturns
 }
 
 func (a advisedRun) hasCause() bool {
@@ -108,7 +115,7 @@ func (s *search) examineAdvice(ctx context.Context, a advisedRun) {
 
 	// A passing run has no place for the note about a failed analysis.
 	new(diagnosis.Findings).Guard(func() {
-		trace := s.tracer.Repeat(ctx, a.test, a.run, tracer.Extent{Until: a.endTime(), Limit: limit})
+		trace := s.tracer.Repeat(ctx, a.test, a.run, tracer.Extent{Until: a.endTime(), Limit: limit, Stacks: a.isSlowStart()})
 		if trace == nil {
 			return
 		}
@@ -127,6 +134,8 @@ func (s *search) examineAdvice(ctx context.Context, a advisedRun) {
 func (s *search) causeOfAdvice(a advisedRun, trace *exectrace.Trace) *diagnosis.Cause {
 	schema := s.program.MessageSchema()
 	switch v := a.violation; {
+	case a.isSlowStart():
+		return diagnosis.Deadlock(trace, v.Server, s.program.StudentStack)
 	case v != nil:
 		return diagnosis.FindLinked(trace, s.roles, schema, diagnosis.Symptom{Property: v.Property, Server: v.Server})
 	case a.step != nil:

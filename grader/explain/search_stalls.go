@@ -210,9 +210,7 @@ func (s *search) needsSecondTrace(f *grader.Failure) bool {
 		return false
 	}
 	if isDeadlock(f) {
-		// If the two times are equal, the cause was derived only from the final goroutine stacks. An execution trace
-		// can add when the lock was taken.
-		return f.Cause == nil || f.Cause.Time == f.Time
+		return f.Cause == nil
 	}
 
 	if f.KeyHistory != nil && !diagnosis.IsIdleLeader(f.Cause) {

@@ -186,7 +186,7 @@ func (w *watcher) findEvidentCauses(found *diagnosis.Findings, f *grader.Failure
 	code := sync.OnceValue(func() *exectrace.Code { return tracer.Parse(w.program.Sources()) })
 	switch broken := s.Violation.Property; {
 	case broken == check.NoDeadlock:
-		found.InStack = diagnosis.SendsWithLock(code(), f.Stack, f.Server, f.Time)
+		// Only an execution trace records who holds the lock.
 	case broken == check.NoPanic && !f.Ended:
 		// The server panicked but has not exited, so the time of the panic is unknown, and a cause needs a time. The line
 		// of the panic is still in f.Code.
@@ -203,13 +203,10 @@ func (w *watcher) findEvidentCauses(found *diagnosis.Findings, f *grader.Failure
 // causeOfHarmless returns the cause that the stack trace of a harmless violation shows, or nil.
 func (w *watcher) causeOfHarmless(v *check.Violation) *diagnosis.Cause {
 	p := w.program
-	code := tracer.Parse(p.Sources())
 	if v.Property == check.StartReturns {
-		// Start is blocked, and v.Stack lists all goroutines of the server.
-		return diagnosis.SendsWithLock(code, p.StudentStack(host.Dump([]byte(v.Stack))), v.Server, v.Time)
+		return nil // v.Stack lists all goroutines of the server, and not the one that is at fault
 	}
-
-	return diagnosis.Stopped(code, v.Property, p.StudentStack(v.Stack), v.Server, v.Time)
+	return diagnosis.Stopped(tracer.Parse(p.Sources()), v.Property, p.StudentStack(v.Stack), v.Server, v.Time)
 }
 
 // findWaits returns an Activity for each node that is stuck in a stall or a deadlock. For a server, it lists the lines at
@@ -232,7 +229,8 @@ func (w *watcher) findWaits(f *grader.Failure, stuck timeline.Stuck, s *grader.S
 	}
 	code := tracer.Parse(sources)
 	server := func(node, peer int) grader.Activity {
-		return grader.Activity{Node: node, Peer: peer, Since: stuck.Since, Waits: activity.Waits(code, dumps[node])}
+		waits := activity.Waits(code, host.Dump([]byte(dumps[node])))
+		return grader.Activity{Node: node, Peer: peer, Since: stuck.Since, Waits: waits}
 	}
 
 	if stuck.Server >= 0 {

@@ -216,7 +216,7 @@ var Definitions = []Definition{
 	{NoPanic, Fault, AboutOther, "不得 panic",
 		headline("The program couldn’t continue", "程序无法继续运行")},
 	{NoDeadlock, Fault, AboutOther, "不得死锁",
-		headline("Deadlock", "发生死锁")},
+		headline("The program is stuck", "程序卡住了")},
 	{NoBusyLoop, Fault, AboutOther, "不得空转",
 		headline("Busy loop", "陷入忙循环")},
 	{Memory, Fault, AboutOther, "内存",

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
@@ -29,6 +30,39 @@ func TestReportNamesTheHeldLine(t *testing.T) {
 	}
 	if got := fmt.Sprint(failed.Failure.EvidenceWithLines); !want.MatchString(got) {
 		t.Errorf("expected %s among the evidence with lines, found %s", want, got)
+	}
+}
+
+// A short report has room for one pause. It must be that of the goroutine which sends the forbidden request.
+func TestReportBeginsWithThePauseOfTheSender(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: ".", Files: programNamed(t, "bugs/heartbeat-after-stepping-down")}.mustBuild(t)
+	failed, _ := findFailureAndAdvice(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$"), Seeds: 30, FailFast: true})
+	if failed == nil {
+		t.Fatal("the test passes")
+	}
+	findCauses(t, p, *failed)
+
+	// The goroutine starts in the cause's first path, and is paused before it takes the lock in line 94.
+	f := failed.Failure
+	want := fmt.Sprintf("server %d at raft/replication.go:94, from %.3f s", f.Cause.Server, float64(f.Cause.Paths[0].Time)/1e9)
+	if !strings.Contains(f.Evidence[0].En, want) {
+		t.Errorf("expected the pause of %s first, found %v", want, f.Evidence)
+	}
+}
+
+// The hints of the property No Deadlock are about locks, which are not the mistake here.
+func TestAnEndlessLoopGetsOnlyItsOwnHint(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: ".", Files: programNamed(t, "bugs/term-loop-never-ends")}.mustBuild(t)
+	failed, _ := findFailureAndAdvice(t, p, grader.Spec{Match: regexp.MustCompile("^election/initial$"), Seeds: 1})
+	if failed == nil {
+		t.Fatal("the test passes")
+	}
+	findCauses(t, p, *failed)
+
+	if f := failed.Failure; f.Cause == nil || f.Cause.Rule != "endless-loop" || len(f.Hints) != 1 {
+		t.Errorf("expected the rule endless-loop with one hint, found %+v with the hints %v", f.Cause, f.Hints)
 	}
 }
 

@@ -44,13 +44,13 @@ type clientID int
 type wholeSeconds int
 
 var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences,
-	clientSentences, evidentSentences, observerSentences)
+	clientSentences, evidentSentences, lockSentences, observerSentences)
 
 // rulesWithoutSentence lists the diagnosis rules that claim nothing about the run, and so need no entry in
 // causeSentences. Most of them only point at source lines. The rule "unwritten" describes the code, and
 // unwritten_test.go checks it.
 var rulesWithoutSentence = []string{
-	"stopped", "deadlock", "lock-taken", "answer-source", "handler-loops", "client-waits", "snapshot-index", "unwritten",
+	"stopped", "lock-taken", "answer-source", "handler-loops", "client-waits", "snapshot-index", "unwritten",
 	"values-differ", // only in stored results
 }
 

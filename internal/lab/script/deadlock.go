@@ -88,8 +88,8 @@ func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *c
 		deadlock.Server = n
 		deadlock.Stack = r.outcome.Dumps[n]
 		deadlock.Message = i18n.Sprintf(
-			"server %d may be deadlocked: a goroutine keeps waiting for a lock. Meanwhile, %v",
-			"服务器 %d 可能发生了死锁：有 goroutine 一直在等待锁。与此同时，%v", n, v.Message)
+			"server %d is stuck: a goroutine keeps waiting for a lock. Meanwhile, %v",
+			"服务器 %d 卡住了：有 goroutine 一直在等待锁。与此同时，%v", n, v.Message)
 		if r.checker.Unread(n) {
 			deadlock.Message = i18n.Sprintf(
 				"server %d is stuck while its service doesn't read applyCh: a goroutine waits for a lock. "+

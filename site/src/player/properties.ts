@@ -37,7 +37,7 @@ export const PROPERTIES: Record<string, { en: string; zh: string; byApplying?: t
   "No Empty Entry": { en: "An entry has no command", zh: "有条目不含命令" },
   "No Shared Variable": { en: "Nodes can’t share a package variable", zh: "节点之间不能共享包级变量" },
   "No Panic": { en: "The program couldn’t continue", zh: "程序无法继续运行" },
-  "No Deadlock": { en: "Deadlock", zh: "发生死锁" },
+  "No Deadlock": { en: "The program is stuck", zh: "程序卡住了" },
   "No Busy Loop": { en: "Busy loop", zh: "陷入忙循环" },
   "Memory": { en: "The program uses too much memory", zh: "程序占用的内存太多" },
   "No Exit": { en: "The program exited", zh: "程序自行退出了" },

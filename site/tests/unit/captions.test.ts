@@ -30,7 +30,7 @@ test('a violation says what went wrong, with the whole reason', () => {
   // Each case has a language, the violated property, the failure's message, and the expected caption.
   for (const [lang, name, message, wanted] of [
     ['en', 'Leader Elected', 'no server sent an RPC', 'Leader election went wrong. No server sent an RPC.'],
-    ['en', 'No Deadlock', 'server 0 waits for a lock', 'Deadlock. Server 0 waits for a lock.'],
+    ['en', 'No Deadlock', 'server 0 waits for a lock', 'The program is stuck. Server 0 waits for a lock.'],
     ['zh', 'Leader Elected', '', '领导者选举出了问题。'],
     ['en', 'Election Safety', '', 'Two servers could lead one term (Election Safety).'],
     ['zh', 'Leader Completeness', '', '已提交的条目可能丢失（领导者完整性）。'],

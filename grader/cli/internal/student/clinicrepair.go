@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/learn/clinic"
 	"github.com/raftlab/raftlab/grader/internal/learn/repair"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -60,6 +61,8 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 	default:
 		// A script's title already states the rule, so its failure doesn't wait for another run to read the variables.
 		o := explain.Options{Variables: !repair.IsScript(v.Failed)}
+		// Only an execution trace tells what the holder of a lock is doing.
+		o.Causes = v.Failed.Failure.Property == string(check.NoDeadlock) && v.Failed.Failure.Cause == nil
 		if err := explain.Failures(ctx, program, explain.Alone(v.Failed), o); err != nil {
 			return session.NoVerdict(err)
 		}

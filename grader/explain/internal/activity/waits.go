@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 var (
@@ -105,6 +106,8 @@ func describeState(state string, s *exectrace.Statement) i18n.Text {
 		return i18n.Sprintf("waits in %s", "在 %s 中等待", strings.TrimPrefix(state, "sync."))
 	case (state == "chan receive" || state == "sleep") && s.Call("Call") != nil: // the kit can delay a request
 		return i18n.New("waits for Call to return", "等待 Call 返回")
+	case state == host.Looping:
+		return i18n.New("repeats without waiting", "反复执行，从不等待")
 	case state == "sleep" && s.Call("Sleep") != nil:
 		return i18n.New("sleeps", "休眠")
 	case strings.HasPrefix(state, "select") && is[*ast.SelectStmt](s):

@@ -85,8 +85,6 @@ func BeatsTrace(f *grader.Failure) bool {
 		return true
 	case HasOnlyStack(f):
 		return false // the stack shows where the program stopped, and the trace shows how it got there
-	case f.Property == string(check.NoDeadlock) && f.Cause != nil:
-		return false // only the trace shows when the lock was taken
 	case f.Cause != nil:
 		// A cause that needed no trace, such as a field that labgob drops, makes correct code misbehave. The trace would
 		// find only those consequences. But a cause without lines leaves the student nothing to read.
@@ -142,6 +140,9 @@ func chooseHints(lab *grader.Lab, f *grader.Failure, c *Cause, found Findings) (
 	isService := lab.Service.Model != ""
 	if isService && found.Timeline == nil {
 		others = f.Hints
+	}
+	if c != nil && c.hints != nil {
+		others = c.hints
 	}
 
 	if x := found.Timeline; x != nil {

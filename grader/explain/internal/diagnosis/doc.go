@@ -51,7 +51,9 @@
 //     explains the violated property.
 //  3. The files lines*.go search the trace for the positions of that finding, and places*.go for its place.
 //
-// Panics and deadlocks are explained mainly from stack traces (rules_faults.go).
+// Panics are explained mainly from stack traces (rules_faults.go). Two kinds of records lead from a symptom back to an
+// earlier step: a goroutine waits for a lock that another holds (rules_locks.go), and a sender on applyCh goes on from
+// the value that an assignment gave to lastApplied (apply_count.go).
 //
 // # Failures of a service
 //

@@ -25,7 +25,7 @@ type Findings struct {
 	RPCHint    i18n.Text // names the code that calls or handles the RPC in Timeline's conclusion
 	Unwritten  *Cause    // from FailedRun.Unwritten
 	Evident    *Cause    // from FailedRun.Evident
-	InStack    *Cause    // from Stopped or SendsWithLock
+	InStack    *Cause    // from Stopped
 	Unexported *Cause
 	Observed   *Cause
 
@@ -74,8 +74,11 @@ func (found *Findings) addFacts(f grader.Facts) grader.Facts {
 func (found *Findings) addNotes(x grader.Explanation) grader.Explanation {
 	x.Unread = firstList(found.Unread, x.Unread)
 	for _, n := range found.Notes {
-		// Several servers can give the same observation, and so can two searches.
-		if slices.Contains(x.Evidence, n.Text) {
+		// Several servers can give the same observation, and so can two searches. A later one may know that it matters most.
+		if i := slices.Index(x.Evidence, n.Text); i >= 0 {
+			if n.IsFirst {
+				x.Evidence = slices.Concat(x.Evidence[i:i+1], x.Evidence[:i], x.Evidence[i+1:])
+			}
 			continue
 		}
 

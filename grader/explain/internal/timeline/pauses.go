@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/internal/check"
+	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 	"github.com/raftlab/raftlab/internal/sim/request"
@@ -87,6 +88,18 @@ func (tl *Timeline) DescribePauses(v *check.Violation, place func(stack string) 
 		}
 	}
 	return list
+}
+
+// DescribePauseAt returns the sentence of DescribePauses for the pause that begins at a position of an execution trace,
+// in a run that fails at the time `end`. The result is empty for the position -1.
+func DescribePauseAt(t *exectrace.Trace, at int, end sim.Time, place func(stack string) string) i18n.Text {
+	tl := new(Timeline)
+	for later := at; at >= 0 && later < len(t.Marks); later++ {
+		if r := t.Record(later); r != nil && (later == at || r.Kind != sim.RecNote) {
+			tl.watchPauses(r)
+		}
+	}
+	return cmp.Or(tl.DescribePauses(&check.Violation{Time: end}, place)...)
 }
 
 // DescribeFreeze returns a sentence about the last freeze before a violation, or nothing. If the violation names a
