@@ -15,6 +15,10 @@ import (
 // the debugger. Without a limit, a loop that prints would take PrintMax bytes of memory.
 const overflowKept = 16 << 10
 
+// overflowPiece is the size from which a step's whole output continues in another effect, in bytes. Growing a single
+// slice to many megabytes would take several times as much memory.
+const overflowPiece = 256 << 10
+
 // WithWholeOutput returns a factory whose servers drop none of their output.
 func WithWholeOutput(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
@@ -70,7 +74,7 @@ func (p *process) addOverflow(b []byte) {
 	if p.overflowBytes == 0 {
 		p.firstOverflow = len(p.fx)
 	}
-	if p.overflowBytes == 0 || !isOverflow(&p.fx[len(p.fx)-1]) {
+	if p.overflowBytes == 0 || !isOverflow(&p.fx[len(p.fx)-1]) || len(p.fx[len(p.fx)-1].More) > overflowPiece {
 		p.fx = append(p.fx, sim.Effect{Kind: sim.Print})
 	}
 	last := &p.fx[len(p.fx)-1]
