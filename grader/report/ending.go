@@ -183,10 +183,8 @@ func (r *Report) endWithFailure(res *grader.Result, p view.Problem, c closing) {
 		r.writeRemark()
 		r.writeClosing(c)
 	})
-	// If the screen is too small for everything, the failure and its line matter more than the hints. But the student who
-	// has asked for more hints wants to read them.
 	words, hintsAbove := finding+hints+verdict, ""
-	if r.opts.Hints <= 1 && !r.hasRoomForFocus(words, f, quotes) && r.hasRoomForFocus(finding+verdict, f, quotes) {
+	if r.needsRoomOfHints(words, finding+verdict, f, quotes) {
 		words, hintsAbove = finding+verdict, "\n"+hints
 	}
 

@@ -194,6 +194,19 @@ func TestHintsMakeRoomForTheMark(t *testing.T) {
 	checkReport(t, oneLine(strings.Join(lines, " ")), `Hint 1 .* ▶ 12 │`, `!Hint 1 .* Hint 1`)
 }
 
+func TestHintsMakeRoomForAList(t *testing.T) {
+	res := withMarkedLine()
+	f := res.Parts[0].Tests[0].Failure
+	f.Also = append(f.Also, *f.Cause)
+	render := func(rows int) string {
+		return renderForTerminal(report.Options{Hints: 1}, report.Ending{Rows: rows}, func(r *report.Report) { r.Result(res) })
+	}
+
+	needed := strings.Count(closingBlock(render(0)), "\n") + 1 // with the shell's prompt
+	checkReport(t, oneLine(closingBlock(render(needed))), `symptom 0 .* 1\. .* 2\. .* Hint 1`)
+	checkReport(t, oneLine(closingBlock(render(needed-1))), `symptom 0 .* 1\. .* 2\. `, `!Hint`)
+}
+
 func TestAStalledServiceWithoutACauseHasNoCodeAndNoPlace(t *testing.T) {
 	for _, o := range []report.Options{{}, {Verbose: true}} {
 		res := withTests(0, 0)

@@ -96,6 +96,20 @@ func (r *Report) fitAbove(words string, f *grader.Failure, quotes []view.Quote) 
 	return quotes
 }
 
+// needsRoomOfHints reports whether the hints must leave the words, so that the failure or its line stays on the screen.
+func (r *Report) needsRoomOfHints(words, withoutHints string, f *grader.Failure, quotes []view.Quote) bool {
+	gainsRoomFor := func(quotes []view.Quote) bool {
+		return !r.hasRoomForFocus(words, f, quotes) && r.hasRoomForFocus(withoutHints, f, quotes)
+	}
+	switch {
+	case r.opts.Hints > 1: // the student has asked for them
+		return false
+	case len(f.Also) > 0: // the words of a list have its lines
+		return gainsRoomFor(nil)
+	}
+	return gainsRoomFor(quotes) || gainsRoomFor(nil)
+}
+
 // hasRoomForFocus reports whether the words fit on the screen, together with the focus if the last quote has one.
 func (r *Report) hasRoomForFocus(words string, f *grader.Failure, quotes []view.Quote) bool {
 	if len(quotes) > 0 {
