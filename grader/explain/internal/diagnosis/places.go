@@ -55,7 +55,17 @@ func (r *replay) markLogChange(s *server, old state, isWrong func(roles.Log) boo
 	at, log := s.at, r.Named.Log
 	return func() *place.Place {
 		for _, v := range r.Versions(s.id, log, at)[len(r.Versions(s.id, log, old.at)):] {
-			if isWrong(r.stateAt(s.id, r.BlockEnd(v.At)).log) {
+			end := r.BlockEnd(v.At)
+			now := r.stateAt(s.id, end).log
+			if len(r.Version(s.id, log, end).Value) == 0 && !now.Known {
+				// If entries store their own indexes, an empty log has no element that tells where it begins.
+				now = roles.Log{Known: true, Base: old.log.Base}
+			}
+
+			switch {
+			case !now.Known:
+				return nil // this change may be the wrong one, so a later one proves nothing
+			case isWrong(now):
 				return place.ChangesVariable(r.Trace, v.At, log)
 			}
 		}

@@ -110,3 +110,35 @@ func TestAClampIsNoUpdate(t *testing.T) {
 		t.Error("the condition of a clamp counts as the guard of an update")
 	}
 }
+
+// If entries store their own indexes, an empty log has no element that tells where it begins.
+func TestACutToLengthZeroIsThePlaceOfARemoval(t *testing.T) {
+	const source = `package raft
+func (rf *Raft) store() {
+	rf.log = rf.log[:0]
+	rf.log = append(rf.log, entries...)
+}`
+	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte(source)}})
+	recorder := exectrace.NewRecorder(code, 3, sim.Never, 1000)
+	setLength := func(n int) {
+		recorder.Write(0, map[variable][]int64{
+			"log[].Term": []int64{0, 1, 1}[:n], "log[].Command": []int64{0, 5, 6}[:n], "log[].Index": []int64{0, 1, 2}[:n],
+		})
+	}
+	setLength(3)
+	before := len(recorder.Trace().Marks) - 1
+	recorder.Execute(0, "raft.go", 3)
+	setLength(0)
+	recorder.Execute(0, "raft.go", 4)
+	setLength(2)
+
+	known := scriptRoles()
+	known.Layout.Base = "log[].Index"
+	r := newReplay(recorder.Trace(), known, nil, nil)
+	s := r.servers[0]
+	s.state = r.stateAt(0, len(r.Marks)-1)
+	got := r.markLogChange(s, r.stateAt(0, before), func(l roles.Log) bool { return l.Lacks(2, 1) })()
+	if got == nil || got.Stored().Line != 3 {
+		t.Errorf("got %+v, want line 3", got)
+	}
+}
