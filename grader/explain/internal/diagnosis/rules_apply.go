@@ -25,8 +25,8 @@ var noReturn = &rule{
 				return
 			}
 			r.report(s, called, func() []Line { return r.showStuckCall(s, function, called) }, "has-not-returned",
-				"On server %d, %s has not returned after %d ms.",
-				"在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).isHarmless = never
+				"On server %d, %s is called. It has not returned after %d ms.",
+				"在服务器 %d 上，%s 被调用，过了 %d ms 仍未返回。", function, r.age(called)).isHarmless = never
 		}
 
 		if !s.initialized && r.age(s.boot) > longWait {
@@ -234,10 +234,12 @@ var commitIgnored = &rule{
 	title: title{en: "A follower ignores leaderCommit", zh: "跟随者忽略了 leaderCommit"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
 		if c, at := r.findUnapplied(s); c != nil && r.ignoresCommit(s, c) {
-			r.report(s, at, func() []Line { return r.showMissedCommit(c) }, "ignores-commit",
+			f := r.report(s, at, func() []Line { return r.showMissedCommit(c) }, "ignores-commit",
 				"Server %d accepts a request which says that entry %d is committed, but its %s stays at %d.",
 				"服务器 %d 接受的请求表明条目 %d 已经提交，它的 %s 却停在 %d。", committedBy(c), nameOf(r.Commit), s.commit,
-			).marking(func() *place.Place { return r.placeUpdate(r.inHandler(c), r.Commit) }).isHarmless = never
+			).marking(func() *place.Place { return r.placeUpdate(r.inHandler(c), r.Commit) })
+			f.isHarmless = never
+			f.canFollow = !r.stateAt(s.id, at).log.Has(committedBy(c)) // a correct follower commits only entries that it has
 		}
 	},
 }
@@ -248,10 +250,12 @@ var notApplied = &rule{
 	title: title{en: "A committed entry isn't applied", zh: "已提交的条目没有被应用"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
 		report := func(c *call, index int64, at int) {
-			r.report(s, at, func() []Line { return r.showMissedApply(s, c, index) }, "never-applies",
+			f := r.report(s, at, func() []Line { return r.showMissedApply(s, c, index) }, "never-applies",
 				"Server %d knows that entry %d is committed, but its service gets no further than index %d.",
 				"服务器 %d 知道条目 %d 已经提交，但它的服务一直停在索引 %d。", index, s.applied,
-			).marking(func() *place.Place { return r.placeMissedApply(s, c, index) }).isHarmless = never
+			).marking(func() *place.Place { return r.placeMissedApply(s, c, index) })
+			f.isHarmless = never
+			f.canFollow = !s.log.Has(s.applied+1) || !s.log.Has(index) // a correct applier needs the entries
 		}
 
 		switch c, at := r.findUnapplied(s); {

@@ -24,6 +24,17 @@ var termFalls = &rule{
 	},
 }
 
+// lowersTerm reports whether the term of s decreases between two trace positions.
+func (r *replay) lowersTerm(s *server, from, to int) bool {
+	versions := r.Versions(s.id, r.Term, to)
+	for i := max(1, len(r.Versions(s.id, r.Term, from))); i < len(versions); i++ {
+		if versions[i].Element(0) < versions[i-1].Element(0) {
+			return true
+		}
+	}
+	return false
+}
+
 // stepsDown detects a leader that steps down without moving to a higher term.
 var stepsDown = &rule{
 	name: "steps-down", topics: unstable, hint: hintTerms,
@@ -60,10 +71,11 @@ var oldRequest = &rule{
 	title: title{en: "A request from an earlier term is accepted", zh: "接受了旧任期的请求"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if r.acceptsOldTerm(c) {
-			r.report(s, r.now, r.blameTermComparison(c), "accepts-old-term",
+			f := r.report(s, r.now, r.blameTermComparison(c), "accepts-old-term",
 				"Server %d is in term %d, but it accepts server %d's %s of term %d.",
 				"服务器 %d 处于任期 %d，却接受了服务器 %d 在任期 %[5]d 发出的 %[4]s。",
 				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term()).marking(r.markAcceptance(c))
+			f.canFollow = r.lowersTerm(s, c.Arrived, r.now)
 		}
 	},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {

@@ -227,6 +227,8 @@ var secondVote = &rule{
 		f.marking(func() *place.Place { return r.placeVote(s, first) }) // the vote that the server failed to keep
 
 		switch {
+		case cleared >= 0 && r.lowersTerm(s, from, cleared):
+			// The server left the term and returned to it, and correct code clears the vote in each higher term.
 		case cleared >= 0 && r.Vote == "":
 			// An empty r.Vote means that the votedFor variable was only guessed from its name. That is enough to
 			// choose source lines, but not to claim in the message that the vote was cleared.
