@@ -232,8 +232,8 @@ func (r remark) text() i18n.Text {
 	}
 
 	text = text.Add(i18n.Sprintf(" See %v.", "请看 %v。", where(r.cause)))
-	if lines := CauseLines(r.cause); lines != nil && r.cause.What.IsZero() {
-		// The lines come from a stack trace, and the faulty loop or call of Lock can be in any frame.
+	if lines := CauseLines(r.cause); lines != nil && (r.cause.What.IsZero() || r.cause.Stack != "") {
+		// The faulty loop or call of Lock can be in any frame of a stack trace.
 		for _, l := range lines[1:] {
 			text = text.Add(i18n.Sprintf(" Also see %v (%v).", "另见 %v（%v）。", l.Where(), l.Note))
 		}
