@@ -106,7 +106,9 @@ func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 		s.program = s.Server.(host.Probed)
 		s.program.SetProbe(s.probe)
 		r.running[node] = s.Server
-		r.trace.locks[node] = newLockTable()
+		if !r.ended { // the run can go on, and restart the server, after the trace has ended
+			r.trace.locks[node] = newLockTable()
+		}
 		return s
 	}
 }
