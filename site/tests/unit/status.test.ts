@@ -52,6 +52,11 @@ class Script {
     return this;
   }
 
+  receive(id: number): this {
+    this.add(Kind.Receive, { id });
+    return this;
+  }
+
   open(): Model {
     const contents = { ...this.payloads, variables: { ...this.variables, disk: [] } };
     return openRun({ header: { servers: 2, clients: 0 }, records: this.records }, contents);
@@ -108,7 +113,7 @@ test('only a granted vote in a real election is an event', () => {
     ['another RPC', 'Raft.AppendEntries', { Term: 1 }, true, []],
   ];
   for (const [name, method, request, granted, want] of cases) {
-    const script = new Script();
+    const script = new Script().step(0);
     script
       .step(0)
       .send(method, { ...request }, 1)
@@ -117,4 +122,18 @@ test('only a granted vote in a real election is an event', () => {
     script.step(1).send(method, { VoteGranted: granted }, 3, 1);
     assert.deepEqual(captionsOf(script.open()), want, name);
   }
+});
+
+test('a poll in the sender’s present term is no election, but a retry belongs to one', () => {
+  const [vote, granted] = ['Raft.RequestVote', { VoteGranted: true }];
+  const script = new Script().step(0).step(1);
+  script.step(0).send(vote, { Term: 1, Stage: 2 }, 1).getState(1);
+  script.step(0).send(vote, { Term: 1, Stage: 2 }, 2);
+  script.step(1).receive(2).send(vote, granted, 3, 2).getState(1);
+
+  // Both the candidate and its voter time out, and ask whether an election would be worthwhile.
+  script.step(0).send(vote, { Term: 1, Stage: 1 }, 4);
+  script.step(1).send(vote, granted, 5, 4).send(vote, { Term: 1, Stage: 1 }, 6);
+  script.step(0).send(vote, granted, 7, 6);
+  assert.deepEqual(captionsOf(script.open()), ['S0 asks for votes in term 1', 'S1 votes for S0 in term 1']);
 });
