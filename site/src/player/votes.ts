@@ -25,7 +25,7 @@ export function markVotes(model: Model): void {
   const terms = new Map<number, number>();
   /** The IDs of the requests that belong to an election. */
   const requests = new Set<number>();
-  /** The highest term that each server has restored, received or campaigned in since its start. */
+  /** The highest term that each server has restored, taken from a message or campaigned in since its start. */
   const knownTerms = new Map<number, number>();
   const latestElections = new Map<number, Election>();
 
@@ -41,13 +41,20 @@ export function markVotes(model: Model): void {
 
     const known = knownTerms.get(r.node) ?? 0;
     if (r.kind === Kind.Boot) knownTerms.set(r.node, termAfterStep(r));
-    if (r.kind === Kind.Receive) knownTerms.set(r.node, Math.max(known, terms.get(r.id) ?? 0));
+    if (r.kind === Kind.Receive) {
+      // The receiver of a pre-vote doesn't enter its term.
+      const received = terms.get(r.id) ?? 0;
+      if (received > known && received <= termAfterStep(r)) knownTerms.set(r.node, received);
+    }
     if (r.kind !== Kind.Send) continue;
 
     const term = run.termOf(at);
-    terms.set(r.id, term);
+    const isConsent = isReply(r) && run.summarizeMessage(at).accepted;
+    // A granted pre-vote may repeat the term of the election that it sets off.
+    if (!isConsent) terms.set(r.id, term);
+
     if (isReply(r)) {
-      if (requests.has(r.call) && run.summarizeMessage(at).accepted) mark(at, 'vote', terms.get(r.call)!);
+      if (isConsent && requests.has(r.call)) mark(at, 'vote', terms.get(r.call)!);
     } else if (isNamedLikeVote(run, r, at)) {
       const fields = JSON.stringify(run.values(at));
       if (term > known && term <= termAfterStep(r)) {

@@ -137,3 +137,13 @@ test('a poll in the sender’s present term is no election, but a retry belongs 
   script.step(0).send(vote, granted, 7, 6);
   assert.deepEqual(captionsOf(script.open()), ['S0 asks for votes in term 1', 'S1 votes for S0 in term 1']);
 });
+
+test('an election is an event although earlier pre-votes named its term', () => {
+  const [poll, vote] = ['Raft.PreVote', 'Raft.RequestVote'];
+  const script = new Script().step(0).step(1);
+  script.step(1).send(poll, { Term: 1 }, 1);
+  script.step(0).receive(1).send(poll, { Term: 1 }, 2);
+  script.step(1).receive(2).send(poll, { Term: 1, VoteGranted: true }, 3, 2);
+  script.step(0).receive(3).send(vote, { Term: 1 }, 4).getState(1);
+  assert.deepEqual(captionsOf(script.open()), ['S0 asks for votes in term 1']);
+});
