@@ -53,6 +53,12 @@ export interface ClientOperation {
   result: string;
 }
 
+export interface StepID {
+  record: number;
+  nth?: number;
+  inService?: boolean;
+}
+
 export interface TimelineEvent {
   time: number;
   server: number;
@@ -60,6 +66,7 @@ export interface TimelineEvent {
   what: Text;
   detail?: string;
   violation?: boolean;
+  step?: StepID;
   record?: number;
   code?: string;
   built?: string;
@@ -104,12 +111,6 @@ export interface Activity {
   waits?: Wait[];
 }
 
-export interface StepID {
-  record: number;
-  nth?: number;
-  inService?: boolean;
-}
-
 export interface KeyHistoryLine {
   file: string;
   line: number;
@@ -128,6 +129,7 @@ export interface KeyHistoryRow {
   who: Text;
   what: Text;
   step?: StepID;
+  variables?: string[];
   mark?: Text;
   details?: Text[];
   lines?: KeyHistoryLine[];
