@@ -32,7 +32,7 @@ func (r *repetition) watch(ctx context.Context) *collector {
 	c.end, c.firstStudentLine = r.end, r.program.FirstStudentLine
 	c.groupSize = cmp.Or(r.test.Config.GroupSize, r.test.Servers)
 	c.network.setDelays(-1, -1, cmp.Or(r.test.Link, sim.Reliable))
-	c.hasResults = findResults(tracer.Parse(r.program.Sources()))
+	c.isVoid = tracer.Parse(r.program.Sources()).VoidFunctions()
 	r.program.Rerun(ctx, grader.Rerun{
 		Test: r.test, Run: r.run, NeedsWholeRun: true,
 		Watch: c.watch, Overflow: c.addOutput, Round: c.addRound, Done: func() bool { return c.hasEnded },

@@ -51,7 +51,7 @@ func TestRowsOfFaultsAndOperations(t *testing.T) {
 		"a call with no result": {operation("append", "Append()"), []string{"calls Append()", "Append returns"}},
 	} {
 		seen := newCollector(4, 1, nil)
-		seen.groupSize, seen.hasResults = 2, map[string]bool{"Put": true, "Append": false}
+		seen.groupSize, seen.isVoid = 2, map[string]bool{"Append": true}
 		seen.network.setDelays(-1, -1, sim.Reliable)
 		for _, r := range c.records {
 			seen.watch(&r)

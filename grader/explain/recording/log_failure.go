@@ -53,7 +53,9 @@ func (c *collector) addFailure(entries []entry, f *grader.Failure, verbose bool)
 			IsMarked: true,
 		}
 		at := indexAfter(entries, &row)
-		c.markChangesUpTo(entries[:at], &row)
+		if cause.Kind != "" { // otherwise, it has only a title
+			c.markChangesUpTo(entries[:at], &row)
+		}
 		if !cause.What.IsZero() {
 			entries = slices.Insert(entries, at, entry{LogRow: row, record: row.Step.Record})
 		}
@@ -79,14 +81,15 @@ func indexAfter(entries []entry, row *LogRow) int {
 	return at
 }
 
-// markChangesUpTo marks the changes that a server has made up to a cause, while it handles the same event.
+// markChangesUpTo marks the changes that a server has made up to a cause, while it handles the same event. A cause that
+// was found without an execution trace names only an instant.
 func (c *collector) markChangesUpTo(before []entry, cause *LogRow) {
-	n, _ := slices.BinarySearch(c.inputs, cause.Step.Record+1)
-	if n == 0 || !cause.Step.IsKnown() {
-		return
+	input := 0
+	if n, _ := slices.BinarySearch(c.inputs, cause.Step.Record+1); n > 0 {
+		input = c.inputs[n-1]
 	}
 	for i := range before {
-		if e := &before[i]; e.Kind == ChangeRow && e.Node == cause.Node && e.record >= c.inputs[n-1] {
+		if e := &before[i]; e.Kind == ChangeRow && e.Node == cause.Node && e.Time == cause.Time && e.record >= input {
 			e.IsMarked = true
 		}
 	}

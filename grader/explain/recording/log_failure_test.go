@@ -14,7 +14,7 @@ import (
 func TestAReportMarksRowsByTheirSteps(t *testing.T) {
 	text := i18n.Verbatim
 	cause := func(what string, record, nth int) grader.Cause {
-		return grader.Cause{What: text(what), Step: grader.StepID{Record: record, Nth: nth}}
+		return grader.Cause{Kind: grader.CauseWrong, What: text(what), Step: grader.StepID{Record: record, Nth: nth}}
 	}
 	history := func(step grader.StepID, variables ...string) *grader.KeyHistory {
 		return &grader.KeyHistory{Rows: []grader.KeyRow{{Who: text("group"), What: text("told"), Step: step, Variables: variables}}}
@@ -45,7 +45,7 @@ func TestAReportMarksRowsByTheirSteps(t *testing.T) {
 			grader.Failure{
 				Facts: grader.Facts{KeyHistory: history(grader.StepID{})}, Explanation: grader.Explanation{Cause: new(cause("wrong", 0, 0))},
 			},
-			[]string{"a", "b", "c", "d", "*group: told", "*wrong"},
+			[]string{"*a", "*b", "*c", "*d", "*group: told", "*wrong"},
 		},
 	} {
 		seen := newCollector(1, 1, nil)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
 )
@@ -19,24 +18,13 @@ var bookkeeping = []string{"Key2Shard", "Shard", "Plan", "Preview"}
 type operations struct {
 	calls      map[uint64]call // by ID
 	lastAnswer []int           // by node: the number of the record in which it last answered the test
-	hasResults map[string]bool // by the name of a function of the program
+	isVoid     map[string]bool // as from exectrace.Code.VoidFunctions
 }
 
 // A call is the beginning of an operation.
 type call struct {
 	method string // such as "Put"
 	isAsk  bool   // the lab's adapter implements the operation, and the test records "OK" instead of its results
-}
-
-// findResults reports for each name of a function whether some function with that name returns something. An RPC handler
-// often has the name of a clerk's method.
-func findResults(code *exectrace.Code) map[string]bool {
-	has := map[string]bool{}
-	for _, s := range code.Statements {
-		name := s.Function.Name.Name
-		has[name] = has[name] || s.Function.Type.Results.NumFields() > 0
-	}
-	return has
 }
 
 func (c *collector) watchOperation(r *sim.Record) {
@@ -62,9 +50,8 @@ func (c *collector) watchOperation(r *sim.Record) {
 	if e.Node >= c.servers {
 		e.Step.Record = c.lastAnswer[e.Node] // the test notices the result a few records later
 	}
-	hasResults, isDeclared := c.hasResults[o.method]
 	result := string(r.Data)
-	if result == "()" || (result == "OK" && (o.isAsk || (isDeclared && !hasResults))) {
+	if result == "()" || (result == "OK" && (o.isAsk || c.isVoid[o.method])) {
 		e.Text = i18n.Sprintf("%s returns", "%s 返回", o.method)
 	}
 }

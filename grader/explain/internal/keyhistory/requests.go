@@ -402,6 +402,8 @@ func (b *builder) operationRow(o *operation) *row {
 	case o.end < 0:
 		r.at = o.begin
 		r.what = i18n.Sprintf("calls %s, which has not returned", "调用 %s，尚未返回", shorten(o.text, maxCall))
+	case o.result == "OK" && b.VoidFunctions()[o.method()]:
+		r.what = i18n.Sprintf("%s returns", "%s 返回", shorten(o.text, maxCall))
 	}
 
 	if o == b.failed {
