@@ -88,12 +88,23 @@ type reply struct {
 
 // A requestTracker fills Trace.Requests.
 type requestTracker struct {
-	replies map[uint64]reply // by message ID
-	latest  map[int]*Request // by node: the last request of the test that it began to handle
+	replies map[uint64]reply   // by message ID
+	begun   map[int][]*Request // by node: the test's requests that it has begun to handle, and may not have finished
 }
 
 func newRequestTracker() requestTracker {
-	return requestTracker{replies: map[uint64]reply{}, latest: map[int]*Request{}}
+	return requestTracker{replies: map[uint64]reply{}, begun: map[int][]*Request{}}
+}
+
+// current returns the last request of the test that a node is still working on, or nil. A client's operation goes on
+// while the client answers another request, for example for a dump of its goroutines.
+func (w *requestTracker) current(node int) *Request {
+	open := slices.DeleteFunc(w.begun[node], func(q *Request) bool { return q.Fate != InFlight })
+	w.begun[node] = open
+	if len(open) == 0 {
+		return nil
+	}
+	return open[len(open)-1]
 }
 
 // watch updates the requests with a simulator event. `at` is its position in t, or -1 if t omits the event.
@@ -145,7 +156,7 @@ func (w *requestTracker) beginHandler(t *Trace, handler, previous int32, id requ
 		q.arrivals[i].handler = handler
 	}
 	if id.ofTest {
-		w.latest[q.To] = q
+		w.begun[q.To] = append(w.begun[q.To], q)
 	}
 }
 
@@ -157,10 +168,7 @@ func (w *requestTracker) watchSend(t *Trace, rec *sim.Record, at int) {
 	if !IsReply(rec) {
 		if at >= 0 {
 			q := t.addRequest(requestID{number: rec.ID}, rec.Node, rec.Peer, at)
-			q.copies = 1
-			if during := w.latest[rec.Node]; during != nil && during.Fate == InFlight {
-				q.During = during
-			}
+			q.copies, q.During = 1, w.current(rec.Node)
 		}
 	} else if q := t.RPC(rec.Call); q != nil {
 		q.answer(t, at)
@@ -190,7 +198,9 @@ func (w *requestTracker) watchCopy(t *Trace, rec *sim.Record, at int) {
 		q.lose(fateOfDrop(rec.Name))
 	case isReply:
 		q.copies--
-		q.Answered, q.Returned, q.Fate = reply.at, at, Answered
+		if q.Returned < 0 { // the call ends with the first copy of a reply
+			q.Answered, q.Returned, q.Fate = reply.at, at, Answered
+		}
 	default:
 		q.copies--
 		q.arrive(at)

@@ -51,6 +51,18 @@ func TestFateOfARequest(t *testing.T) {
 	}
 }
 
+func TestACallReturnsWithTheFirstCopyOfItsReply(t *testing.T) {
+	r := NewRecorder(parseSource(), 2, sim.Never, 1000)
+	for _, event := range []sim.Record{requestSent, requestArrives, replySent, {Kind: sim.RecDup, ID: 2}, replyArrives} {
+		r.Watch(&event)
+	}
+	first := len(r.Trace().Marks) - 1
+	r.Watch(new(replyArrives))
+	if got := r.Trace().RPC(1).Returned; got != first {
+		t.Errorf("the call returns at %d, want %d", got, first)
+	}
+}
+
 // probedServer returns node 1 of a trace. Its basic block i has only the statement on the line lines[i].
 func probedServer(lines ...int) *tracedServer {
 	code := parseSource()
@@ -151,6 +163,13 @@ func TestAnRPCBelongsToTheOperationInProgress(t *testing.T) {
 	operation := trace.Requests[0]
 	if got := send(1).During; got != operation {
 		t.Errorf("got an RPC during %+v, want %+v", got, operation)
+	}
+
+	s.r.Watch(&sim.Record{Kind: sim.RecRequest, Node: 1, ID: 8, Name: "dump"})
+	s.beginHandler(200, requestID{8, true})
+	s.r.Watch(&sim.Record{Kind: sim.RecRespond, Node: 1, ID: 8})
+	if got := send(3).During; got != operation {
+		t.Errorf("after a dump, got an RPC during %+v, want %+v", got, operation)
 	}
 
 	s.r.Watch(&sim.Record{Kind: sim.RecFault, Node: 1})
