@@ -99,6 +99,34 @@ func TestWrongStepIsInTheTermWithTwoLeaders(t *testing.T) {
 	checkText(t, text, fmt.Sprintf(`At \S+ s: counts-old-vote\([%s%s], \d, \d+, %s\)`, m[2], m[3], m[1]))
 }
 
+// This service has a wrong restore, which does no damage in this test, and it answers a Get from an old state.
+func TestAnOldReadIsListedNextToAWrongRestore(t *testing.T) {
+	t.Parallel()
+	readsLocally := source(func(t *testing.T) fs.FS { return programNamed(t, "bugs-kv/read-from-any-server") })
+	files := readsLocally.with(`kv\.data, kv\.clients, kv\.applied = data, clients, applied`, "kv.data, kv.applied = data, applied")
+
+	var rules []string
+	for _, c := range explainedFailureOf(t, files(t), "kv", "snapshots/bounded").Failure.Causes() {
+		rules = append(rules, c.Rule)
+	}
+	if want := []string{"wrong-restore", "not-started"}; !slices.Equal(rules, want) {
+		t.Errorf("got the rules %q, want %q", rules, want)
+	}
+}
+
+// This clerk takes ErrWrongLeader as proof that a Put wasn't done. That gives several Puts of one run a wrong result.
+func TestAClerksResultIsExplainedForTheOperationThatFails(t *testing.T) {
+	t.Parallel()
+	onePlan := source(func(t *testing.T) fs.FS { return programNamed(t, "designs/shardkv-one-plan") })
+	files := onePlan.with(`return rpc\.ErrDeposed, nil`, "return rpc.ErrWrongLeader, nil")
+
+	f := explainedFailureOf(t, files(t), "shardkv", "shards/answers").Failure
+	returnsThen := func(o check.Operation) bool { return f.Cause != nil && o.Return == f.Cause.Time }
+	if !slices.ContainsFunc(f.History, returnsThen) {
+		t.Errorf("the cause %+v is about none of the operations %+v", f.Cause, f.History)
+	}
+}
+
 // A correct key/value service runs on a Raft that stops making progress. The report must blame Raft, and must not
 // point at any source line.
 func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {

@@ -3,6 +3,7 @@ package acceptance
 // This file tests how a report traces a wrong value back to the source line that produced it.
 
 import (
+	"io/fs"
 	"regexp"
 	"strings"
 	"testing"
@@ -21,10 +22,16 @@ func briefFailure(t *testing.T, program, lab, test string) string {
 // explainedFailure grades a buggy program with one of the lab's tests, which must fail, and searches for the cause.
 func explainedFailure(t *testing.T, program, lab, test string) *grader.TestResult {
 	t.Helper()
-	p := setup{Dir: ".", Files: programNamed(t, program), Lab: labNamed(t, lab).Files()}.mustBuild(t)
+	return explainedFailureOf(t, programNamed(t, program), lab, test)
+}
+
+// explainedFailureOf is like explainedFailure, for a program without a name.
+func explainedFailureOf(t *testing.T, files fs.FS, lab, test string) *grader.TestResult {
+	t.Helper()
+	p := setup{Dir: ".", Files: files, Lab: labNamed(t, lab).Files()}.mustBuild(t)
 	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + test + "$"), FailFast: true}))
 	if failed == nil {
-		t.Fatalf("%s passes %s", program, test)
+		t.Fatalf("the program passes %s", test)
 	}
 	findCauses(t, p, *failed)
 	return failed

@@ -148,7 +148,8 @@ func (c claim) verify() error {
 	return c.call(reflect.ValueOf(causeSentences[i].check), flat.args)
 }
 
-var nameOrSeconds = regexp.MustCompile(`^(\w+|\d+\.\d{3})$`)
+// plainArgument matches the strings that a sentence may contain: a name, seconds, or the fields of a message.
+var plainArgument = regexp.MustCompile(`^(\w+|\d+\.\d{3}|\{.*\})$`)
 
 // call calls a sentence's check function with the arguments, and returns the first failed requirement as an error.
 func (c *claim) call(check reflect.Value, args []any) (err error) {
@@ -168,7 +169,7 @@ func (c *claim) call(check reflect.Value, args []any) (err error) {
 	in := []reflect.Value{reflect.ValueOf(c)}
 	for i, arg := range args {
 		v, want := reflect.ValueOf(arg), check.Type().In(i+1)
-		if v.Kind() != want.Kind() || (v.Kind() == reflect.String && !nameOrSeconds.MatchString(v.String())) {
+		if v.Kind() != want.Kind() || (v.Kind() == reflect.String && !plainArgument.MatchString(v.String())) {
 			return fmt.Errorf("its check doesn't take %#v as argument %d", arg, i+1)
 		}
 		in = append(in, v.Convert(want))

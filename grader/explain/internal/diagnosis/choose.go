@@ -309,7 +309,8 @@ func (r *serviceRun) findCause() *Cause {
 	return r.explainBy(serviceRules...)
 }
 
-// serviceRules lists all rules for services. The first one with a finding wins.
+// serviceRules lists all rules for services. The first one with a finding wins, and listMistakes adds the others that
+// don't follow from it.
 var serviceRules = slices.Concat(
 	// After a broken law, correct code does the things that the later rules detect, such as losing a write.
 	serviceLaws,
@@ -336,6 +337,6 @@ var serviceLaws = []*rule{
 	lockFreed, leaseCutShort, // the lock
 }
 
-// serviceWrongSteps lists the rules for behavior that never occurs in a correct service. A clerk that returns without a
-// reply comes first, because its request can still take effect later, and so disturb the history of the key.
-var serviceWrongSteps = slices.Concat([]*rule{noReply}, markRules)
+// serviceWrongSteps lists the rules for behavior that never occurs in a correct service. The key's history comes first,
+// because it may show damage, which can't be listed next to another cause. A clerk's return can.
+var serviceWrongSteps = slices.Concat(markRules, []*rule{noReply})

@@ -68,8 +68,11 @@
 // [FindInService] adds a cause if one of the rules in serviceRules finds one. choose.go gives the reasons for their order.
 // Some check a law: one index always delivers the same command, the goroutine that reads applyCh neither ends nor blocks
 // for good, a handler reports success only after its command was delivered, and only its holder frees a lock before the
-// lease is over. Others repeat a mistake in the history, or examine the operations in the failure. The last ones have
-// no sentence, and only quote the code that answered or that waits.
+// lease is over. Others repeat a mistake in the history, or follow an operation's result back to its reply
+// (service_returns.go). The last ones have no sentence, and only quote the code that answered or that waits.
+//
+// A rule stays silent if the run shows that its step made no difference, as for a Get that a server answers outside of
+// the log while it has every entry. service_also.go lists further mistakes next to the cause.
 //
 // The failing operation is never guessed. The check records the one that it judged, or that timed out.
 //

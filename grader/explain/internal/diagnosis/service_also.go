@@ -48,21 +48,13 @@ func (r *serviceRun) explainEarlyAnswer() *Cause {
 	return run.explainBy(foreignResult, notAwaited)
 }
 
-// explainOldRead returns the cause for a Get that a server answers without Start, although it lacks a write that has
-// returned before. A correct server may read outside of the log, for example under a lease, but not then.
+// explainOldRead returns the cause for a Get that a server answers without Start, and without having got the write that
+// it misses. A correct server may read outside of the log, for example under a lease, but not then.
 func (r *serviceRun) explainOldRead() *Cause {
-	c := r.findUnproposed()
-	if c == nil || c.operation.name != "Get" {
+	if c := r.findUnproposed(); c == nil || r.missedWrite() == nil || c.operation.name != "Get" {
 		return nil
 	}
-	for _, write := range r.suspects {
-		e := r.entryOf(write)
-		isDue := write.writesTo(c.operation.key) && write.end < c.operation.begin
-		if isDue && e != nil && !r.mayHaveApplied(c.Peer, e, c.Answered) {
-			cause := r.explainBy(notStarted)
-			cause.setKind(grader.CauseWrong)
-			return cause
-		}
-	}
-	return nil
+	cause := r.explainBy(notStarted)
+	cause.setKind(grader.CauseWrong)
+	return cause
 }

@@ -196,10 +196,10 @@ func (r *serviceRun) canCauseFailure(a *falseAnswer) bool {
 
 	key, hasKey := r.failedKey()
 	if o := c.operation; o != nil {
-		damagesKey := o.writesTo(key) && (a.lost || a.foreign != nil)
+		damagesKey := r.mayDamage(o) && (a.lost || a.foreign != nil)
 		concernsFailure := !hasKey || damagesKey || slices.Contains(r.suspects, o)
 		// A server can't tell two operations apart if the clerks give them the same ID.
-		return !stalled && concernsFailure && r.findTwin(o) == nil
+		return !stalled && concernsFailure && r.findTwin(o) == nil && !r.comesTrue(a, c)
 	}
 
 	// The request is from another group, or changes the configuration. Its sender may learn the outcome in another
@@ -219,6 +219,21 @@ func (r *serviceRun) canCauseFailure(a *falseAnswer) bool {
 	// Between groups, the loss of a command without data may be harmless. It may only delete an old copy of a shard.
 	fromGroup := c.Node < r.symptom.Servers
 	return !fromGroup || slices.ContainsFunc(r.operations, func(o *clientOp) bool { return stores(o.key) })
+}
+
+// comesTrue reports whether a false answer confirms a write that can't fail, and that is committed before any later
+// operation of the failure gets its answer. The clients then see the same as if the handler had waited.
+func (r *serviceRun) comesTrue(a *falseAnswer, c *try) bool {
+	o := c.operation
+	cannotFail := o.name == "Append" || (o.name == "Put" && r.scalarIn(c.Record, "Version") == "")
+	// A group may have lost the shard by the time that it applies the write.
+	if !cannotFail || r.symptom.isSharded() || a.committed < 0 || r.suspects == nil || r.suspects[0] == o {
+		return false
+	}
+	return !slices.ContainsFunc(r.suspects, func(other *clientOp) bool {
+		answer := other.answeredTry()
+		return other.begin > o.end && (answer == nil || answer.Answered < a.committed)
+	})
 }
 
 // findWaitEnd returns the handler's last statement in the function that calls Start, apart from its cleaning up.

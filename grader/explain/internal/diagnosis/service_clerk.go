@@ -56,7 +56,7 @@ func (r *FailedRun) findClerkResult(x timeline.Explanation) *Cause {
 		return o != failed && !slices.ContainsFunc(r.Violation.History, func(h check.Operation) bool { return h.ID == o.ID })
 	})
 	// The Puts that the failure names come last, and so are examined first.
-	puts := slices.DeleteFunc(r.operationsNamed("Put"), func(o *operation) bool { return !mayMislead(o, named) })
+	puts := slices.DeleteFunc(r.operationsNamed("Put"), func(o *operation) bool { return !r.mayMislead(o, named) })
 
 	visible := r.visiblePuts()
 	for _, o := range slices.Backward(append(puts, named...)) {
@@ -73,11 +73,13 @@ func (r *FailedRun) findClerkResult(x timeline.Explanation) *Cause {
 	return nil
 }
 
-// mayMislead reports whether a wrong result of a Put can make one of the named operations look wrong. That operation must
-// have seen the version before the Put, or the one after it. If no operation is named, any Put counts.
-func mayMislead(put *operation, named []*operation) bool {
+// mayMislead reports whether a wrong result of a Put can make one of the named operations look wrong. If the failure lists
+// operations, one of them must have seen the version before the Put, or the one after it. Otherwise the test may have
+// counted all Puts.
+func (r *FailedRun) mayMislead(put *operation, named []*operation) bool {
 	return len(named) == 0 || slices.ContainsFunc(named, func(o *operation) bool {
-		return o.Key == put.Key && put.Begin <= o.End && (o.Version == put.Version || o.Version == put.Version+1)
+		seesVersion := o.Version == put.Version || o.Version == put.Version+1
+		return o.Key == put.Key && put.Begin <= o.End && (seesVersion || len(r.Violation.History) == 0)
 	})
 }
 

@@ -108,17 +108,13 @@ func (r *serviceRun) placeOfAnswer(answered int) placeFinder {
 // statusFieldIn returns the field that s assigns if it tells how a request went, as Err and OK do, and otherwise "".
 func statusFieldIn(s *statement) string {
 	for _, name := range s.Names {
-		if isStatusField(name) && s.Assigns(name) != nil {
-			return name[1:]
+		field, isField := strings.CutPrefix(name, ".")
+		isStatus := errorName.MatchString(field) || successName.MatchString(field)
+		if isField && isStatus && s.Assigns(name) != nil {
+			return field
 		}
 	}
 	return ""
-}
-
-// isStatusField reports whether a name in a statement, such as ".Err", is a field that tells how a request went.
-func isStatusField(name string) bool {
-	field, isField := strings.CutPrefix(name, ".")
-	return isField && (errorName.MatchString(field) || successName.MatchString(field))
 }
 
 // placeOfResult returns the last statement of a function before a trace position, if it returns values.

@@ -167,6 +167,25 @@ func (r *serviceRun) mayHaveApplied(server int, e *logEntry, at int) bool {
 	})
 }
 
+// isUpToDate reports whether the server that answers c has certainly applied the write that the failure names. Without
+// such a write, it must have applied every entry that its group got before the operation began.
+func (r *serviceRun) isUpToDate(c *try) bool {
+	last := r.lastDelivery(c.Peer, c.Answered)
+	if last == nil || r.bootOf(c.Answered) > last.At {
+		return false
+	}
+
+	due := r.entries
+	if write := r.missedWrite(); write != nil && r.entryOf(write) != nil && !r.symptom.isSharded() {
+		due = []*logEntry{r.entryOf(write)}
+	}
+	return !slices.ContainsFunc(due, func(e *logEntry) bool {
+		first := e.deliveries[0]
+		isApplied := first.Index < last.Index || (first.Index == last.Index && happensBefore(last.Done, c.Arrived))
+		return e.group == r.groupOf(c.Peer) && first.At < c.operation.begin && !isApplied
+	})
+}
+
 // distrustsRaft reports whether Raft may have broken a promise on which a correct service relies.
 func (r *serviceRun) distrustsRaft() bool {
 	return !r.describeOddDelivery().IsZero() ||

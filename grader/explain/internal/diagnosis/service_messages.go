@@ -57,9 +57,10 @@ func (r *serviceRun) repeats(a, b *try) bool {
 
 // A replyStatus summarizes the fields with which a reply tells how its request went.
 type replyStatus struct {
-	text            string // such as "WrongLeader:false Err:0 "
-	grants, refuses bool   // both are false if the names and values don't tell
-	asksAgain       bool   // a name such as ErrTimeout says that the refusal is no result of the operation
+	text            string   // such as "WrongLeader:false Err:0 "
+	fields          []string // the names in text
+	grants, refuses bool     // both are false if the names and values don't tell
+	asksAgain       bool     // a name such as ErrTimeout says that the refusal is no result of the operation
 }
 
 func (s replyStatus) String() string { return "{" + strings.TrimSpace(s.text) + "}" }
@@ -92,6 +93,7 @@ func statusIn(fields []payload.Field) (s replyStatus) {
 			continue
 		}
 		s.text += f.Name + ":" + f.Value.Text + " "
+		s.fields = append(s.fields, f.Name)
 	}
 	s.asksAgain = s.asksAgain || (isFollower && !s.grants) // a follower may have the result of a duplicate
 	return s

@@ -48,13 +48,12 @@ var noReply = &rule{
 // affectsSuspects reports whether o is involved in the failure, or is an earlier write that can have led to it. If the
 // failure names no key, any operation counts.
 func (r *serviceRun) affectsSuspects(o *clientOp) bool {
-	key, hasKey := r.failedKey()
-	if !hasKey || slices.Contains(r.suspects, o) {
+	if _, hasKey := r.failedKey(); !hasKey || slices.Contains(r.suspects, o) {
 		return true
 	}
 	// If the history shows the step at which a value is lost, the writes of other values have no part in that.
 	lost := r.symptom.LostValue
-	return o.writesTo(key) && o.begin < r.failedAt() && (lost == "" || strings.Contains(lost, o.value))
+	return r.mayDamage(o) && o.begin < r.failedAt() && (lost == "" || strings.Contains(lost, o.value))
 }
 
 // guessesRight reports whether o is a write that returns without an error, and that a server has carried out by then.
@@ -114,7 +113,8 @@ func (r *serviceRun) isRefusal(c *try) bool {
 // the clerk tested for that reply, and marks the return statement which follows.
 func (r serviceContext) blameReturnAfter(c *try) *finding {
 	o := c.operation
-	testsStatus := func(s *statement) bool { return slices.ContainsFunc(s.Names, isStatusField) }
+	status := r.statusOf(c)
+	testsStatus := func(s *statement) bool { return s.Uses(status.fields...) }
 	decision := firstFound(
 		r.findBranch(o.node, c.Returned, o.end, testsStatus),
 		r.findBranch(o.node, c.Returned, o.end, anything),
@@ -129,7 +129,7 @@ func (r serviceContext) blameReturnAfter(c *try) *finding {
 	f := r.newFinding(o.end, sentence.New("returns-after-refusal",
 		"Client %d returns from %s after server %d's reply %s, instead of trying again.",
 		"客户端 %[1]d 收到服务器 %[3]d 的回复 %[4]s 之后就从 %[2]s 返回了，而没有重试。",
-		o.client, o.name, c.Peer, shortLine(r.statusOf(c).String())), r.showAction(decision))
+		o.client, o.name, c.Peer, shortLine(status.String())), r.showAction(decision))
 	f.hint = i18n.New(
 		"A reply such as a timeout has no result: the operation may or may not have happened. A clerk returns only after "+
 			"a reply with a result. After any other, it sends the same request again.",

@@ -212,10 +212,12 @@ var notStarted = &rule{
 func (r *serviceRun) findUnproposed() *try {
 	for _, o := range r.suspects {
 		c := o.answeredTry()
-		needsRaft := c != nil && !o.isLockOp() && r.usesRaft() && slices.Contains(r.triesForKey(o), c)
-		// If the value was lost in an earlier step, a Get that goes through the log would lack it too.
-		onlyShowsLoss := o.name == "Get" && r.symptom.LostValue != ""
-		if needsRaft && !onlyShowsLoss && !r.statusOf(c).asksAgain && !r.mayBeProposed(c) && !r.mayBeDuplicate(c) {
+		if c == nil || o.isLockOp() || !r.usesRaft() || !slices.Contains(r.triesForKey(o), c) {
+			continue
+		}
+		// Through the log, a Get would have the same result if its server lacks no entry, or if the value was lost before.
+		readsAlike := o.name == "Get" && (r.symptom.LostValue != "" || r.isUpToDate(c))
+		if !readsAlike && !r.statusOf(c).asksAgain && !r.mayBeProposed(c) && !r.mayBeDuplicate(c) {
 			return c
 		}
 	}

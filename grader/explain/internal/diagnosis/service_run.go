@@ -334,6 +334,26 @@ func (r *serviceRun) failedAt() int {
 	return r.suspects[0].end
 }
 
+// missedWrite returns the write of a failure that consists of that write and of a later Get, and otherwise nil.
+func (r *serviceRun) missedWrite() *clientOp {
+	if len(r.suspects) != 2 {
+		return nil
+	}
+	get, write := r.suspects[0], r.suspects[1]
+	if get.name != "Get" || !write.writesTo(get.key) || write.end > get.begin {
+		return nil
+	}
+	return write
+}
+
+// mayDamage reports whether o is a write to the failing key, and can have led to the failure by taking effect late or
+// never. An Append can't remove the value of another write.
+func (r *serviceRun) mayDamage(o *clientOp) bool {
+	key, _ := r.failedKey()
+	lacksOther := r.symptom.Property == check.LostUpdate && r.missedWrite() != nil && r.missedWrite() != o
+	return o.writesTo(key) && !(lacksOther && o.name == "Append")
+}
+
 // failedKey returns the key with a wrong result, if there is one.
 func (r *serviceRun) failedKey() (key string, ok bool) {
 	if r.suspects != nil {

@@ -32,7 +32,7 @@ func (b *builder) findHandovers() (list []*handover) {
 			list = append(list, &handover{c, c.request, c.sent, c.arrived})
 		}
 		isReceipt := b.valueIn(c.request) != "" // a program may use one type for all replies
-		if c.returned >= 0 && !isReceipt && b.isAnswered(c) && slices.ContainsFunc(b.failure.Decode(c.reply.Data), canHoldData) {
+		if c.returned >= 0 && !isReceipt && slices.ContainsFunc(b.failure.Decode(c.reply.Data), canHoldData) {
 			list = append(list, &handover{c, c.reply, c.answered, c.returned})
 		}
 	}
@@ -48,10 +48,14 @@ func canHoldData(v payload.Value) bool {
 	return isOpaque || slices.ContainsFunc(v.Fields, inField) || slices.ContainsFunc(v.Elems, canHoldData)
 }
 
-// lastHandover returns the last handover that reaches a node before a position, and that `ok` accepts, or nil.
-func lastHandover(all []*handover, node, at int, ok func(*handover) bool) *handover {
+// lastHandover returns the last handover that a node has got before its step at a position, and that `ok` accepts, or nil.
+// A sender asks several servers, so a follower's refusal counts only if this very goroutine has received it.
+func (b *builder) lastHandover(all []*handover, at int, ok func(*handover) bool) *handover {
 	for _, h := range slices.Backward(all) {
-		if h.message.Peer == node && h.arrived < at && ok(h) {
+		if h.message.Peer != b.nodeAt(at) || h.arrived > at || !ok(h) {
+			continue
+		}
+		if !h.isReply() || b.isAnswered(h.call) || b.inSameGoroutine(h.call.sent, at) {
 			return h
 		}
 	}
@@ -95,12 +99,12 @@ func (b *builder) followValue(holder, end *row) *finding {
 
 		// A group takes a shard while it handles a request, or after it has got a reply.
 		proposed := b.findProposalOf(c)
-		last := lastHandover(all, b.nodeAt(proposed), proposed, func(h *handover) bool {
+		last := b.lastHandover(all, proposed, func(h *handover) bool {
 			return h.isReply() || (b.handles(proposed, h.call) && c.configNumber() == nil)
 		})
 		first, passedOn := last, proposed
 		if last != nil && b.groupOf(last.message.Node) < 0 { // since 2025, a controller fetches the shard and passes it on
-			first, passedOn = lastHandover(all, last.message.Node, last.sent, leavesHolder), last.sent
+			first, passedOn = b.lastHandover(all, last.sent, leavesHolder), last.sent
 		}
 		if first != nil && leavesHolder(first) {
 			f := b.describeLoss(value, first, last, gain, passedOn)
@@ -151,7 +155,7 @@ func (b *builder) describeLoss(value string, first, last *handover, gain *row, p
 			"%[1]v 通过 %[3]s 得到了 %[2]s，却没有保存这个值就继续运行了。", to, quote(value), methodOf(last.call))
 	case carries(first.message, value) || !first.isReply():
 		f.row = lastRow
-		lastRow.code, lastRow.aboutSender = b.findPacking(last.call), true
+		lastRow.code, lastRow.aboutSender = b.findPacking(last.call, value), true
 		f.reason = i18n.Sprintf("%v has %s when it sends %s, but %v goes on without this value.",
 			"%[1]v 发送 %[3]s 时有 %[2]s，但%[4]v 没有得到这个值就继续运行了。", lastRow.who, quote(value), methodOf(last.call), to)
 	case b.failure.Refuses(first.message.Data):
@@ -167,12 +171,14 @@ func (b *builder) describeLoss(value string, first, last *handover, gain *row, p
 	return f
 }
 
-// rowOfHandover returns the row that shows a handover. A request that names no shard has no row yet if it lacks the value.
+// rowOfHandover returns the row that shows a handover. There is none yet for a follower's refusal, or for a request that
+// names no shard and lacks the value.
 func (b *builder) rowOfHandover(h *handover) *row {
+	isAnswered := b.isAnswered(h.call)
 	r := b.lastRow(func(r *row) bool { return slices.Contains(r.tries, h.call) })
-	if r == nil {
+	if r == nil || (h.isReply() && !isAnswered) {
 		s := &series{calls: []*call{h.call}}
-		if b.isAnswered(h.call) {
+		if isAnswered || h.isReply() {
 			s.reply = b.formatMessage(h.call.reply)
 		}
 		r = b.seriesRow(s)
@@ -181,8 +187,8 @@ func (b *builder) rowOfHandover(h *handover) *row {
 	return r
 }
 
-// findPacking returns the statements with which a node read the shard for a request, and sent that request.
-func (b *builder) findPacking(c *call) []int {
+// findPacking returns the statements with which a node read a value's shard for a request, and sent that request.
+func (b *builder) findPacking(c *call, value string) []int {
 	ran := b.statementsBefore(c.sent, maxCallerDistance)
 	if c.operation != nil { // a controller only passes the data on
 		return append(b.findSender(c), validPositions(b.find(ran, func(s *statement) bool { return s.Call("Call") != nil }))...)
@@ -190,7 +196,18 @@ func (b *builder) findPacking(c *call) []int {
 	if started := b.GoroutineAt(c.sent).Started; started >= 0 {
 		ran = append(ran, b.statementsBefore(started, maxCallerDistance)...) // the parent may have built the request
 	}
-	return append(validPositions(b.find(ran, b.usesScope)), b.findSender(c)...)
+
+	var holders []string // the server's fields in which the value is
+	for v, held := range b.stateAt(c.request.Node, c.sent) {
+		if fields := fieldsOf(v.path); strings.Contains(held.Text, value) && len(fields) > 0 {
+			holders = append(holders, fields[0])
+		}
+	}
+	reads := b.find(ran, func(s *statement) bool { return s.Uses(holders...) })
+	if reads < 0 {
+		reads = b.find(ran, b.usesScope)
+	}
+	return append(validPositions(reads), b.findSender(c)...)
 }
 
 // findBrokenMove is like followValue, but also finds a move in which the new owner takes nothing, or takes the shard

@@ -66,7 +66,7 @@ type Mistake struct {
 	Operation int
 	Field     string
 
-	later []*Mistake // the first wrong step of each other kind that doesn't follow from an earlier one
+	later []*Mistake // the first wrong step of each other kind
 }
 
 // WrongSteps returns those mistakes of a history that are wrong by their node's own state and inputs. m is the history's

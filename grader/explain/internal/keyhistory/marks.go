@@ -63,9 +63,7 @@ func (b *builder) findFirstMistake() (*finding, *Mistake) {
 func (b *builder) findLaterMistakes(findings []finding) (later []*Mistake) {
 	seen := map[MistakeKind]bool{findings[0].kind: true}
 	for _, f := range findings[1:] {
-		// After a wrong restore, a correct check may compare a request's number with one that was lost.
-		mayFollow := f.kind == NumberGoesBack && (seen[NotRestored] || seen[WrongRestore])
-		if f.kind.IsWrongStep() && !seen[f.kind] && !mayFollow && f.row != findings[0].row {
+		if f.kind.IsWrongStep() && !seen[f.kind] && f.row != findings[0].row {
 			later = append(later, b.newMistake(f))
 		}
 		seen[f.kind] = true
