@@ -202,6 +202,15 @@ var courseBugs = []courseBug{
 `,
 		"src/kvraft/server.go", "\t\t\t\tw.ch <- reply\n", "\t\t\t\tkv.mu.Unlock()\n\t\t\t\tw.ch <- reply\n\t\t\t\tkv.mu.Lock()\n",
 	}, "service", []check.Property{"No Panic"}},
+	// The clerk repeats a request only after ErrWrongLeader.
+	{"2024", "a clerk takes a timeout for a result", []string{
+		"src/kvraft/server.go", "\t*reply = <-w.ch\n", `	select {
+	case *reply = <-w.ch:
+	case <-time.After(400 * time.Millisecond):
+		reply.Err = "ErrTimeout"
+	}
+`,
+	}, "service", []check.Property{"Lost Update", "Linearizability", "Stale Read"}},
 	{"2024", "silent clients are forgotten", []string{
 		"src/kvraft/server.go", "\tapplied int\n", "\tseen    map[int64]time.Time\n\tapplied int\n",
 		"src/kvraft/server.go", "\tkv.restore(persister.", "\tkv.seen = make(map[int64]time.Time)\n\tkv.restore(persister.",

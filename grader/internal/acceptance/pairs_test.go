@@ -25,13 +25,21 @@ var pairs = []struct{ failing, harmless string }{
 	// Stalls.
 	{"bugs/length-hint-too-high", "bugs/append-answered-before-saved"},
 	{"bugs-pure/back-up-dropped", "bugs-pure/entries-not-saved"},
+
+	// Services.
+	{"bugs-kv/append-keeps-version", "bugs-kv/read-from-leaders-map"},
+	{"bugs-kv/test-and-set-always-sets", "bugs-kv/answered-when-proposed"},
+	{"bugs-kv/versions-not-in-snapshot", "pairs/put-answered-when-proposed"},
+	{"bugs-kvlock/holder-not-looked-at", "bugs-kvlock/make-lock-frees-it"},
+	{"bugs-shardkv/shard-fetched-empty", "pairs/group-reads-outside-the-log"},
 }
 
 // A pair describes the two bugs of a fixture.
 type pair struct {
 	failing string // the row of the bug that fails the test
 	// harmless is the same program, with the other bug as its planted bug.
-	harmless fixture
+	harmless     fixture
+	harmlessFile string // the file that the other bug edits
 }
 
 // pairedBugs returns a fixture for each of the pairs, with a name such as "pairs/failing+harmless".
@@ -48,7 +56,9 @@ func pairedBugs(t *testing.T, singles []fixture) (list []fixture) {
 		both, onlyFailing := f.files.withBug(bugs[k]), f.files
 		f.name = "pairs/" + strings.TrimPrefix(names.failing, "bugs/") + "+" + bugs[k].Name
 		f.files, f.base = both, f.base.withBug(bugs[k])
-		f.pair = &pair{failing: names.failing, harmless: fixture{files: both, base: onlyFailing}}
+		f.pair = &pair{
+			failing: names.failing, harmless: fixture{files: both, base: onlyFailing}, harmlessFile: bugs[k].Edits[0].File,
+		}
 		list = append(list, f)
 	}
 	return list
@@ -75,14 +85,14 @@ func (x *pair) search(t *testing.T, p *grader.Program, table *verdicts.Table) *g
 }
 
 // checkPair checks the explained failure of a program with two bugs. It does nothing for any other program.
-func (f fixture) checkPair(t *testing.T, found *grader.TestResult) {
+func (f fixture) checkPair(t *testing.T, both *grader.Program, found *grader.TestResult) {
 	if f.pair == nil || found == nil || found.Failure == nil {
 		return
 	}
 
 	text, quoted := f.lastScreen(t, found)
 	t.Logf("the last screen:\n%s", text)
-	if !f.quotesFaultyFunction(t, quoted) && !f.isBugListed(t, found.Failure, quoted) {
+	if !f.quotesFaultyFunction(t, quoted) && !f.isBugListed(t, found.Failure, text, quoted) {
 		t.Error("the last screen doesn't show the bug that fails the test")
 	}
 	for _, c := range found.Failure.Causes() {
@@ -106,17 +116,46 @@ func (f fixture) checkPair(t *testing.T, found *grader.TestResult) {
 		return slices.ContainsFunc(alone.Run.WrongSteps, func(other grader.WrongStep) bool { return other.Rule == step.Rule })
 	}
 	isListed := slices.ContainsFunc(found.Failure.Causes(), func(c *grader.Cause) bool { return f.pair.harmless.isAboutBug(t, c) })
-	if !isListed && !slices.ContainsFunc(found.FailingRun().WrongSteps, isTakenAlone) {
+	switch {
+	case isListed || slices.ContainsFunc(found.FailingRun().WrongSteps, isTakenAlone):
+	case found.Failure.Servers > 0 && f.pair.takesHarmlessStep(t, both, found):
+		// A service's report leaves out a step that made no difference, and no observer records it.
+	default:
 		t.Error("the harmless bug leaves no finding in this run, so the pair tests nothing")
 	}
 }
 
+// takesHarmlessStep reports whether a node of a service runs a statement that the harmless bug has added, other than a
+// condition, before the failure.
+func (x *pair) takesHarmlessStep(t *testing.T, p *grader.Program, found *grader.TestResult) bool {
+	correct, _ := x.harmless.versionsOf(t, x.harmlessFile)
+	c := newPlaceChecker(t, p, found)
+	for node := range c.test.Servers + c.test.Clients {
+		trace, err := c.trace(new(found.FailingRun()), x.harmlessFile, node, found.Failure.Time)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for at := range trace.Marks {
+			if s := trace.Statement(at); s != nil && !s.Tests {
+				file, line := trace.Position(s.Node.Pos())
+				if file == x.harmlessFile && !strings.Contains(correct, strings.TrimSpace(trace.Text(file, line))) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
 // isBugListed reports whether one of the `quoted` lines is marked by a cause that is about the planted bug. For example,
-// the mark may be in a setter that the faulty function calls.
-func (f fixture) isBugListed(t *testing.T, failure *grader.Failure, quoted []grader.SourceLine) bool {
+// the mark may be in a setter that the faulty function calls. A row of a list that marks no line must name its function
+// on the screen.
+func (f fixture) isBugListed(t *testing.T, failure *grader.Failure, screen string, quoted []grader.SourceLine) bool {
 	return slices.ContainsFunc(failure.Causes(), func(c *grader.Cause) bool {
 		isMarked := func(l grader.SourceLine) bool { return c.Place != nil && l.Place() == c.Place.String() }
-		return slices.ContainsFunc(quoted, isMarked) && f.isAboutBug(t, c)
+		isNamed := failure.Also != nil && c.Place == nil && c.Lines != nil &&
+			strings.Contains(screen, c.Lines[0].File+", in "+c.Lines[0].Function)
+		return (isNamed || slices.ContainsFunc(quoted, isMarked)) && f.isAboutBug(t, c)
 	})
 }
 

@@ -110,7 +110,7 @@ func TestVerdicts(t *testing.T) {
 				got = f.judgeBug(t, p, found)
 				got.Line, got.Rule = f.judgeCause(t, p, found, lines)
 				got.Mark, got.Also = judgePlaces(t, p, found)
-				f.checkPair(t, found)
+				f.checkPair(t, p, found)
 				screens.add(t, f, found)
 				f.checkWrongStep(t, found)
 				shrinks.add(t, p, found)
