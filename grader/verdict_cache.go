@@ -27,13 +27,22 @@ func passedKey(t *script.Test, seed uint64) string {
 
 // passedFile returns the path of the file in dir that caches the program's passed runs, or "" if they can't be cached.
 func (p *Program) passedFile(dir string) string {
-	if dir == "" || p.module == nil || executableChecksum() == "" {
+	if dir == "" || p.CacheKey() == "" {
+		return ""
+	}
+	return filepath.Join(dir, p.CacheKey()+".json")
+}
+
+// CacheKey identifies the grader, the lab and the compiled code. Programs with the same key have the same outcome in
+// each run, if the limit on work is the same. The key is "" if the program's runs can't be cached.
+func (p *Program) CacheKey() string {
+	if p.module == nil || executableChecksum() == "" {
 		return ""
 	}
 	// The course year is part of the key, because it decides which violations a run tolerates.
 	key := []string{executableChecksum(), p.lab.Hash, p.module.Hash, string(p.Raft()), p.edition.Name}
 	sum := sha256.Sum256([]byte(strings.Join(key, " ")))
-	return filepath.Join(dir, hex.EncodeToString(sum[:])+".json")
+	return hex.EncodeToString(sum[:])
 }
 
 // readPassed reads the cache in file. A missing or damaged file gives an empty cache.

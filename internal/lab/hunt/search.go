@@ -43,6 +43,8 @@ type Options struct {
 	// Progress, if not nil, is called after each scenario with the number of finished scenarios. It is never called
 	// concurrently.
 	Progress func(scenarios int)
+	// Passed is like Progress, but receives the index of each scenario that has finished without a violation.
+	Passed func(index int)
 }
 
 // Found is a scenario with a violation.
@@ -107,6 +109,9 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 		}
 		if found != nil && (result.Found == nil || result.Found.Index > i) {
 			result.Found = found
+		}
+		if found == nil && err == nil && runCtx.Err() == nil && o.Passed != nil {
+			o.Passed(i)
 		}
 		result.Scenarios++
 		result.Virtual += virtual
