@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"io"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/cli/internal/student"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/golden"
@@ -26,6 +28,8 @@ var update = golden.Update
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"grade": func() {
 		batch.ModuleDir = session.ModuleDir()
+		dir, _ := os.Getwd()
+		student.EvidenceScope = cmp.Or(os.Getenv("WORK"), dir) // testscript sets WORK to the script's folder
 		Main()
 	}})
 }

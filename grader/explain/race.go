@@ -4,17 +4,14 @@ package explain
 // are listed too, but nothing is graded. The comment of package racedetector explains what the detector can miss.
 
 import (
-	"context"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/racedetector"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// RaceResult lists the data races that Run found.
+// RaceResult lists the data races of some runs.
 type RaceResult struct {
 	Grader string     `json:"grader"` // the grader's version
 	Lab    string     `json:"lab"`
@@ -44,35 +41,8 @@ type RacePair struct {
 	Report string     `json:"report"` // both stacks, in the style of Go's detector
 }
 
-// FindRaces compiles a submission, runs the tests that s selects, and collects the data races. If s.Seeds is 0, each test
-// runs once. The compiled module is cached in o.PassedDir.
-//
-// FindRaces returns the same errors as [grader.Grade], and a *submission.Error if the submission does not compile or the
-// detector doesn't work with this Go release. If ctx is done after some runs have finished, it returns their result
-// together with ctx's error.
-func FindRaces(
-	ctx context.Context, lab *grader.Lab, src submission.Source, s grader.Spec, o grader.Options,
-) (*RaceResult, error) {
-	s.Seeds = max(s.Seeds, 1)
-	if err := s.Check(lab); err != nil {
-		return nil, err
-	}
-
-	program, err := grader.Build(ctx, lab, src, build.Options{ModuleDir: o.PassedDir, Progress: func(stage build.Stage) {
-		if o.Progress != nil {
-			o.Progress(grader.Progress{Stage: string(stage)})
-		}
-	}})
-	if err != nil {
-		return nil, err
-	}
-	defer program.Close()
-
-	runs, err := grader.CheckRaces(ctx, program, s, o)
-	if err != nil && len(runs) == 0 {
-		return nil, err
-	}
-
+// CollectRaces merges the runs that [grader.CheckRaces] has checked in a lab.
+func CollectRaces(lab *grader.Lab, runs []grader.RaceRun) *RaceResult {
 	res := &RaceResult{
 		Grader: grader.Version(), Lab: lab.Name, Runs: len(runs), Tests: countTests(runs),
 		Races: []RacePair{}, Failed: []grader.Run{},
@@ -83,7 +53,7 @@ func FindRaces(
 		all = append(all, run.Races...)
 	}
 	res.Variables = append([]grader.Race{}, racedetector.ByVariable(all)...)
-	return res, err
+	return res
 }
 
 // countTests returns the number of tests that the runs belong to.

@@ -142,6 +142,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return session.ExitWith(session.ExitFailed)
 	}
 	if res.Status == grader.Passed {
+		fmt.Fprint(c.Stdout, session.Fit(c.Stdout, c.evidenceLines(g, program, res)))
 		c.noteUngraded(g.choice)
 		fmt.Fprint(c.Stderr, c.nextLabLine(g, res))
 	}

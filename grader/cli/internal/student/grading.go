@@ -186,6 +186,9 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 		program.Close()
 		return nil, nil, err
 	}
+
+	shown, _ := g.visibleResult(res)
+	g.evidenceStore(program).Add(g.recordOf(shown))
 	return program, res, nil
 }
 

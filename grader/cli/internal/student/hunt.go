@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/evidence"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
@@ -132,6 +133,12 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	}
 	defer program.Close()
 
+	var record evidence.Record
+	defer func() { g.evidenceStore(program).Add(record) }()
+	h.Passed = func(scenario int) {
+		record.Add(evidence.Passed, evidence.HuntSeries(max(h.Seed, 1)), uint64(scenario), uint64(scenario))
+	}
+
 	res, err := grader.Hunt(ctx, program, h, g.options(run))
 	if res != nil {
 		// An interrupted hunt still reports the scenario that it has found.
@@ -154,8 +161,13 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 			res.Scenarios, float64(res.Virtual)/60e9, time.Since(begin).Seconds()))
 		again := g.withFlags(fmt.Sprint("grade hunt --seed ", res.Seed+1))
 		fmt.Fprint(out, c.Tr("To try other scenarios: %s\n", "换一批场景：%s\n", again))
-	} else if err := c.reportFound(g, f, res, args); err != nil {
-		return err
+	} else {
+		file, err := c.writeCounterexample(f.save, huntFileName(res.Seed, res.Found.Scenario), res.Found)
+		addFailedScenario(&record, res.Seed, res.Found.Scenario, file)
+		if err != nil {
+			return err
+		}
+		c.reportFound(g, f, res.Found, file, args)
 	}
 
 	if c.JSON {
@@ -179,18 +191,18 @@ func (g *grading) explainSaved(
 }
 
 // huntFileName returns the name for the files of a hunt's failure, without an extension.
-func huntFileName(res *grader.HuntResult) string {
-	return fmt.Sprintf("hunt-%d-%d", res.Seed, res.Found.Scenario)
+func huntFileName(seed uint64, scenario int) string { return fmt.Sprintf("hunt-%d-%d", seed, scenario) }
+
+// huntCommand returns the command that hunts up to the given scenario.
+func (g *grading) huntCommand(seed uint64, scenario int) string {
+	if seed == 1 { // the default
+		return g.withFlags(fmt.Sprint("grade hunt --scenarios ", scenario+1))
+	}
+	return g.withFlags(fmt.Sprintf("grade hunt --seed %d --scenarios %d", seed, scenario+1))
 }
 
-// reportFound saves and prints the failure that a hunt has found.
-func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult, dirs []string) error {
-	found := res.Found
-	file, err := c.writeCounterexample(f.save, huntFileName(res), found)
-	if err != nil {
-		return err
-	}
-
+// reportFound prints the failure that a hunt has found, whose script is in the given file.
+func (c *Commands) reportFound(g *grading, f *huntFlags, found *grader.Counterexample, file string, dirs []string) {
 	result := withElapsed(explain.Alone(found.Test), time.Since(c.Started))
 	result.Status = found.Test.Status
 
@@ -200,7 +212,6 @@ func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult,
 		ReplayPurpose: i18n.New("after a fix", "修复之后"),
 		Summary:       c.Tr("Found in scenario %d. Script: %s", "在第 %d 个场景中发现。脚本：%s", found.Scenario, file),
 	}).Result(result)
-	return nil
 }
 
 // writeCounterexample writes the script of a failing scenario to NAME.star, and returns the path. dir is the value of

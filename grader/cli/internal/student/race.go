@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/evidence"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
@@ -68,7 +69,7 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 
 	run := c.StartQuietly()
 	defer run.Stop()
-	res, err := explain.FindRaces(ctx, g.lab, g.source, spec, g.options(run))
+	res, err := g.checkRaces(ctx, spec, run)
 	run.Stop()
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -91,6 +92,30 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 		return session.ExitWith(session.ExitFailed)
 	}
 	return nil
+}
+
+// checkRaces builds the code, and checks the runs of spec. If ctx ends after some runs have finished, it returns their
+// result together with ctx's error.
+func (g *grading) checkRaces(
+	ctx context.Context, spec grader.Spec, run *report.LiveProgress,
+) (*explain.RaceResult, error) {
+	program, err := g.build(ctx, run)
+	if err != nil {
+		return nil, err
+	}
+	defer program.Close()
+
+	runs, err := grader.CheckRaces(ctx, program, spec, g.options(run))
+	if err != nil && len(runs) == 0 {
+		return nil, err
+	}
+
+	var record evidence.Record
+	for _, run := range runs {
+		addRaceRun(&record, run)
+	}
+	g.evidenceStore(program).Add(record)
+	return explain.CollectRaces(g.lab, runs), err
 }
 
 // summarizeRaces returns the last line of grade race.

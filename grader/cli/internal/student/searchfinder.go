@@ -6,11 +6,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"runtime"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/evidence"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/report"
@@ -41,15 +41,26 @@ func quietProgress() *report.LiveProgress {
 
 func (fd *finder) options() grader.Options { return grader.Options{Workers: fd.g.workers} }
 
-// try runs a task until `limited` ends. It explains a find even after that, unless ctx ends too.
-func (fd *finder) try(ctx, limited context.Context, task searchTask) (*find, error) {
+// try runs a task up to its first find, and adds the runs before that find to `clean`. Later runs stay out, because it
+// depends on the number of workers which of them have finished.
+func (fd *finder) try(ctx context.Context, task searchTask, clean *evidence.Record) (*find, error) {
 	switch task.method {
-	case byRaces:
-		return fd.tryRaces(limited, task.tests, task.seed)
-	case bySeeds:
-		return fd.trySeeds(ctx, limited, task.tests, task.seed, 1)
+	case evidence.Races:
+		return fd.tryRaces(ctx, task.names(), task.first, clean)
+	case evidence.Seeds:
+		return fd.trySeedsInOrder(ctx, task, clean)
 	}
-	return fd.tryHunt(ctx, limited, grader.HuntSpec{First: task.firstScenario, Scenarios: scenariosPerRound})
+
+	series := evidence.Series{Method: evidence.Hunt, Name: task.series[0].name}
+	passed, next := map[uint64]bool{}, task.first
+	return fd.tryHunt(ctx, grader.HuntSpec{
+		Seed: series.HuntSeed(), First: int(task.first), Scenarios: task.count,
+		Passed: func(scenario int) {
+			for passed[uint64(scenario)] = true; passed[next]; next++ {
+				clean.Add(evidence.Passed, series, next, next)
+			}
+		},
+	})
 }
 
 // retrySeeds is the number of seeds with which a find's test is tried again. Its own seed isn't enough, because an edit
@@ -58,13 +69,13 @@ const retrySeeds = 10
 
 // retry looks for an earlier find in the current code. It returns nil if the find is gone.
 func (fd *finder) retry(ctx context.Context, earlier *find) (again *find, err error) {
-	tests := []string{earlier.test.Part + "/" + earlier.test.Name}
+	tests := []string{testName(earlier.test)}
 	switch earlier.method {
-	case byRaces:
-		again, err = fd.tryRaces(ctx, tests, earlier.seed)
-	case bySeeds:
-		again, err = fd.trySeeds(ctx, ctx, tests, earlier.seed, retrySeeds)
-	case byHunt:
+	case evidence.Races:
+		again, err = fd.tryRaces(ctx, tests, earlier.seed, new(evidence.Record))
+	case evidence.Seeds:
+		again, err = fd.trySeeds(ctx, tests, earlier.seed, retrySeeds)
+	case evidence.Hunt:
 		again, err = fd.retryScript(ctx, earlier)
 	}
 	if again != nil {
@@ -81,50 +92,97 @@ func (fd *finder) spec(tests []string, seed uint64, seeds int) grader.Spec {
 	}
 }
 
-// tryRaces returns the data races of the first test that has any.
-func (fd *finder) tryRaces(ctx context.Context, tests []string, seed uint64) (*find, error) {
+// tryRaces returns the data races of the first test that has any, and adds the tests before it to `clean`.
+func (fd *finder) tryRaces(ctx context.Context, tests []string, seed uint64, clean *evidence.Record) (*find, error) {
 	runs, err := grader.CheckRaces(ctx, fd.program, fd.spec(tests, seed, 1), fd.options())
-	for _, run := range runs {
+	for i, run := range runs {
+		if run.Part+"/"+run.Test != tests[i] {
+			break // an earlier run was interrupted
+		}
 		if len(run.Races) > 0 {
 			t := &grader.TestResult{Part: run.Part, Name: run.Test, Status: grader.Passed, Races: run.Races}
-			return &find{method: byRaces, test: fd.visible(t), seed: seed}, nil
+			return &find{method: evidence.Races, test: fd.visible(t), seed: seed}, nil
 		}
+		addRaceRun(clean, run)
 	}
 	return nil, err
 }
 
-// trySeeds returns the failure to fix first among some runs. Only a failure that a grading would count is a find.
-func (fd *finder) trySeeds(ctx, limited context.Context, tests []string, seed uint64, seeds int) (*find, error) {
-	g := &fd.g
+// trySeedsInOrder returns a failure with the lowest failing seed of a task, and adds the earlier seeds to `clean`.
+func (fd *finder) trySeedsInOrder(ctx context.Context, task searchTask, clean *evidence.Record) (*find, error) {
+	// Running all seeds at once keeps the workers busy.
+	failed, err := fd.runSeeds(ctx, task.names(), task.first, task.count)
+	switch {
+	case err != nil:
+		return nil, err
+	case failed == nil:
+		for _, test := range task.names() {
+			series := evidence.Series{Method: evidence.Seeds, Name: test}
+			clean.Add(evidence.Passed, series, task.first, task.first+uint64(task.count-1))
+		}
+		return nil, nil
+	case task.count == 1:
+		return fd.explainSeeds(ctx, failed, task.first)
+	}
+
+	// Which failure is to be fixed first would depend on where the task begins and ends. So take one seed at a time.
+	for i := range task.count {
+		found, err := fd.trySeedsInOrder(ctx, searchTask{task.method, task.series, task.first + uint64(i), 1}, clean)
+		if found != nil || err != nil {
+			return found, err
+		}
+	}
+	return nil, nil
+}
+
+// trySeeds returns the failure to fix first among some runs.
+func (fd *finder) trySeeds(ctx context.Context, tests []string, seed uint64, seeds int) (*find, error) {
+	failed, err := fd.runSeeds(ctx, tests, seed, seeds)
+	if failed == nil {
+		return nil, err
+	}
+	return fd.explainSeeds(ctx, failed, seed)
+}
+
+// runSeeds returns the result of some runs if it has a failure that a grading would count, and otherwise nil.
+func (fd *finder) runSeeds(ctx context.Context, tests []string, seed uint64, seeds int) (*grader.Result, error) {
 	// These runs stay out of the cache of passed runs, which every grading of this code would have to read.
-	res, err := grader.Grade(limited, fd.program, fd.spec(tests, seed, seeds), fd.options())
+	res, err := grader.Grade(ctx, fd.program, fd.spec(tests, seed, seeds), fd.options())
 	if err != nil {
 		return nil, err
 	}
-	if shown, _ := g.visibleResult(res); report.FixFirst(shown) == nil {
+
+	switch shown, _ := fd.g.visibleResult(res); {
+	case shown.Status == grader.NotGraded:
+		return nil, grader.ErrEngine // such a run has neither passed nor failed
+	case report.FixFirst(shown) == nil:
 		return nil, nil
 	}
+	return res, nil
+}
 
+// explainSeeds turns a result of runSeeds into a find. `seed` is its first seed.
+func (fd *finder) explainSeeds(ctx context.Context, res *grader.Result, seed uint64) (*find, error) {
+	g := &fd.g
 	if err := g.explain(ctx, fd.program, res, fd.c.detailsFor(fd.f.show), quietProgress()); err != nil {
 		return nil, err
 	}
 	shown, _ := g.visibleResult(res)
 	t := report.FixFirst(shown)
 	return &find{
-		method: bySeeds, test: t, seed: cmp.Or(t.Failure.Seed, seed), command: g.replayCommand(t, t.Failure.Seed),
+		method: evidence.Seeds, test: t, seed: cmp.Or(t.Failure.Seed, seed), command: g.replayCommand(t, t.Failure.Seed),
 	}, nil
 }
 
 // tryHunt returns the first failing scenario as a short script, which it saves like grade hunt.
-func (fd *finder) tryHunt(ctx, limited context.Context, h grader.HuntSpec) (*find, error) {
+func (fd *finder) tryHunt(ctx context.Context, h grader.HuntSpec) (*find, error) {
 	o := fd.options()
 	o.Progress = func(p grader.Progress) {
 		if p.Stage == grader.StageShrink {
 			fd.onShrink()
 		}
 	}
-	// If the time ends while a scenario is shrunk, the result has the shortest version so far.
-	res, err := grader.Hunt(limited, fd.program, h, o)
+	res, err := grader.Hunt(ctx, fd.program, h, o)
 	if res == nil || res.Found == nil || ctx.Err() != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
@@ -140,8 +198,11 @@ func (fd *finder) tryHunt(ctx, limited context.Context, h grader.HuntSpec) (*fin
 		return nil, err
 	}
 
-	result := &find{method: byHunt, test: fd.visible(found.Test), scenario: found.Scenario, script: found.Reproducer}
-	file, err := fd.c.writeCounterexample(fd.f.save, huntFileName(res), found)
+	result := &find{
+		method: evidence.Hunt, test: fd.visible(found.Test),
+		huntSeed: res.Seed, scenario: found.Scenario, script: found.Reproducer,
+	}
+	file, err := fd.c.writeCounterexample(fd.f.save, huntFileName(res.Seed, found.Scenario), found)
 	if err == nil {
 		result.file = file
 	}
@@ -203,8 +264,7 @@ func (fd *finder) scenarioFails(ctx context.Context, earlier *find) (bool, error
 		}
 	}
 
-	seed, _ := earlier.script.HuntSeed()
-	scenario := grader.HuntSpec{Seed: seed, First: earlier.scenario, Scenarios: 1}
+	scenario := grader.HuntSpec{Seed: earlier.huntSeed, First: earlier.scenario, Scenarios: 1}
 	res, err := grader.Hunt(untilShrinking, fd.program, scenario, o)
 	if res == nil {
 		return false, err
@@ -216,7 +276,7 @@ func (fd *finder) scenarioFails(ctx context.Context, earlier *find) (bool, error
 func (fd *finder) scriptCommand(found *find) string {
 	g := fd.g
 	if found.file == "" { // for example, the folder is read-only
-		return g.withFlags(fmt.Sprint("grade hunt --scenarios ", found.scenario+1))
+		return g.huntCommand(found.huntSeed, found.scenario)
 	}
 
 	g.seed, g.seeds = 0, 0

@@ -1,173 +1,238 @@
 package student
 
-// This file decides what grade watch tries after a passing grading, and when it stops. A finder (searchfinder.go) does
-// the work, and watchsearch.go shows the progress.
+// This file decides which runs grade watch tries after a passing grading, and in which order. The plan depends only on
+// the code and the selected tests, so every computer gets the same answer. searchrun.go carries it out.
 
 import (
-	"context"
-	"errors"
-	"iter"
 	"slices"
-	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/evidence"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// searchTime limits a search. It affects only how far the search gets, and not what it tries next.
-const searchTime = 5 * time.Minute
-
-// A search goes in rounds, so that no method can use up the time of the others. For a typical Raft, these sizes give
-// the hunt over half of each round, because it finds most of the bugs that the tests miss.
+// Work is measured in the servers' loop iterations (fuel), which are the same on every computer. A fast core does about
+// 100 million a second, in Raft and in services, and whether or not the code polls. The work of a run is estimated
+// from the grading's first run of the same test. So code that computes twice as much gets half as many runs.
 const (
-	raceTestsPerRound = 40
-	scenariosPerRound = 50
+	searchWork = 40e9  // the work of one search, without the race detector's
+	setupWork  = 300e3 // what the simulator adds to each run
+	raceFactor = 4     // the race detector makes a run this many times as costly
+
+	// A scenario costs about as much as this long a piece of the tests.
+	scenarioLength = 18 * sim.Second
 )
 
-// A searchMethod is one way to look for a bug.
-type searchMethod int
+// These are the shares of searchWork. The hunt gets most, because each scenario is a new combination of faults, whereas
+// a new seed repeats the faults that a test has just passed. The course's tests get more than their share of the seeds,
+// because they decide the student's grade. If the plan has no use for a share, the others grow.
+const (
+	huntShare        = 45
+	courseTestsShare = 35
+	otherTestsShare  = 20
+)
 
 const (
-	byRaces searchMethod = iota // run tests under the race detector, like grade race
-	bySeeds                     // run tests with another seed, like grade --seed
-	byHunt                      // run random scenarios, like grade hunt
+	// A search has rounds, each with a piece of every method. So a search that stops early has tried all of them.
+	searchRounds = 40
+
+	// maxSearchSeeds ends the search of a few cheap tests early.
+	maxSearchSeeds = 2000
+
+	// raceTaskWork is the work after which a task of the race detector ends. Each task has to prepare the detector again.
+	raceTaskWork = 400e6
 )
 
-// A searchTask is the work of one method in one round.
+// A searchTask is some consecutive runs of one or more series: the seeds of tests, or the scenarios of a hunt.
 type searchTask struct {
-	method searchMethod
-
-	tests []string // the tests to run, as "part/test"; not for a hunt
-	seed  uint64   // their seed
-
-	firstScenario int // only for a hunt
-
-	// reaches is the total after this task: the tests checked for races, the seeds of each test, or the scenarios.
-	reaches int
+	method evidence.Method
+	series []searchSeries
+	first  uint64 // the first seed or scenario
+	count  int
 }
 
-// A searchPlan determines the tasks of a search.
-type searchPlan struct {
-	tests     []passedTest // at least one
-	firstSeed uint64       // the grading's first seed
-
-	checksRaces, hunts bool
+// A searchSeries is a test or a hunt.
+type searchSeries struct {
+	name string  // evidence.Series.Name
+	work float64 // of one run
 }
 
-// A passedTest is a test of the grading that the search follows.
-type passedTest struct {
-	name  string // "part/test"
-	seeds int    // the number of consecutive seeds that it has passed
+func (t searchTask) names() (names []string) {
+	for _, s := range t.series {
+		names = append(names, s.name)
+	}
+	return names
 }
 
-// tasks returns the endless sequence of tasks.
-func (p searchPlan) tasks() iter.Seq[searchTask] {
-	return func(yield func(searchTask) bool) {
-		for round := 0; ; round++ {
-			for _, task := range p.round(round) {
-				if !yield(task) {
-					return
-				}
+func (t searchTask) work() (sum float64) {
+	for _, s := range t.series {
+		sum += s.work
+	}
+	return sum * float64(t.count)
+}
+
+// without returns the parts of t that r doesn't count yet.
+func (t searchTask) without(r *evidence.Record) (parts []searchTask) {
+	for i := range t.count {
+		n := t.first + uint64(i)
+		missing := slices.DeleteFunc(slices.Clone(t.series), func(s searchSeries) bool {
+			return r.IsClean(evidence.Series{Method: t.method, Name: s.name}, n)
+		})
+		if len(missing) == 0 {
+			continue
+		}
+
+		if len(parts) > 0 {
+			last := &parts[len(parts)-1]
+			if last.first+uint64(last.count) == n && slices.Equal(last.series, missing) {
+				last.count++
+				continue
 			}
 		}
+		parts = append(parts, searchTask{t.method, missing, n, 1})
 	}
+	return parts
 }
 
-func (p searchPlan) round(n int) (tasks []searchTask) {
-	from := n * raceTestsPerRound
-	if p.checksRaces && from < len(p.tests) {
-		races := searchTask{method: byRaces, seed: p.firstSeed, reaches: min(from+raceTestsPerRound, len(p.tests))}
-		for _, t := range p.tests[from:races.reaches] {
-			races.tests = append(races.tests, t.name)
-		}
-		tasks = append(tasks, races)
+// A searchPlan determines the tasks of a search. Each of its tasks has all the work of one kind, and may be empty.
+type searchPlan struct {
+	hunt, races, courseTests, otherTests searchTask
+}
+
+// tasks returns the tasks of one lap. Lap 0 is the search itself. Each later lap continues it for as long again.
+func (p searchPlan) tasks(lap int) (tasks []searchTask) {
+	var races []searchTask
+	if lap == 0 {
+		races = p.raceTasks()
 	}
 
-	// The grading gave some tests more seeds than others. Those tests join when the others have caught up.
-	done := n + slices.MinFunc(p.tests, func(a, b passedTest) int { return a.seeds - b.seeds }).seeds
-	seeds := searchTask{method: bySeeds, seed: p.firstSeed + uint64(done), reaches: done + 1}
-	for _, t := range p.tests {
-		if t.seeds <= done {
-			seeds.tests = append(seeds.tests, t.name)
+	for round := lap * searchRounds; round < (lap+1)*searchRounds; round++ {
+		tasks = append(tasks, p.hunt.piece(round))
+		if len(races) > 0 {
+			tasks, races = append(tasks, races[0]), races[1:]
 		}
+		tasks = append(tasks, p.courseTests.piece(round), p.otherTests.piece(round))
 	}
-	tasks = append(tasks, seeds)
+	return slices.DeleteFunc(append(tasks, races...), func(t searchTask) bool { return t.work() == 0 })
+}
 
-	if p.hunts {
-		first := n * scenariosPerRound
-		tasks = append(tasks, searchTask{method: byHunt, firstScenario: first, reaches: first + scenariosPerRound})
+// piece returns a round's part of t. The pieces of later laps follow t's end.
+func (t searchTask) piece(round int) searchTask {
+	before := func(round int) int { return (t.count*round + searchRounds - 1) / searchRounds }
+	return searchTask{t.method, t.series, t.first + uint64(before(round)), before(round+1) - before(round)}
+}
+
+func (p searchPlan) raceTasks() (tasks []searchTask) {
+	for _, test := range p.races.series {
+		if len(tasks) == 0 || tasks[len(tasks)-1].work() >= raceTaskWork {
+			tasks = append(tasks, searchTask{evidence.Races, nil, p.races.first, 1})
+		}
+		last := &tasks[len(tasks)-1]
+		last.series = append(last.series, test)
 	}
 	return tasks
 }
 
-// A searchProgress tells what a search has tried without finding anything. Its arrays are indexed by searchMethod.
-type searchProgress struct {
-	reached [byHunt + 1]int   // searchTask.reaches of the last finished task
-	errs    [byHunt + 1]error // the reason why the search gave up a method, or nil
+// planSearch returns the plan for the given amount of work. It follows the passing result res, which has only the
+// tests that the student may see. ok is false if no such test has run.
+func (g *grading) planSearch(p *grader.Program, res *grader.Result, work float64) (plan searchPlan, ok bool) {
+	tests := g.searchedTests(res)
+	if len(tests) == 0 {
+		return plan, false
+	}
+
+	seed := max(g.spec.Seed, 1)
+	plan = searchPlan{
+		hunt:        searchTask{method: evidence.Hunt},
+		races:       searchTask{method: evidence.Races, first: seed, count: 1},
+		courseTests: searchTask{method: evidence.Seeds, first: seed},
+		otherTests:  searchTask{method: evidence.Seeds, first: seed},
+	}
+
+	// The student has yet to fix the races in the report, and the detector would only find them again.
+	checksRaces := len(res.Races()) == 0
+	testsWork, testsLength := 0.0, sim.Second // never 0
+	for _, t := range tests {
+		test := searchSeries{testName(t), float64(t.Runs[0].Fuel) + setupWork}
+		testsWork += test.work
+		testsLength += t.Runs[0].Virtual
+
+		group := &plan.courseTests
+		if isExtraTest(t) {
+			group = &plan.otherTests
+		}
+		group.series = append(group.series, test)
+		if checksRaces && !p.Lab().HasUnitTests(t.Part) {
+			plan.races.series = append(plan.races.series, searchSeries{test.name, raceFactor * test.work})
+		}
+	}
+
+	if g.hunts(p, res) {
+		scenarioWork := testsWork * float64(scenarioLength) / float64(testsLength)
+		plan.hunt.series = []searchSeries{{evidence.HuntSeries(1).Name, scenarioWork}}
+	}
+	plan.divide(work)
+	return plan, true
 }
 
-// search runs the tasks until one finds something, searchTime is over, all methods have failed, or ctx ends. It calls
-// `show` after each task.
-//
-// The function `try` runs a task. Its context ends with the search, and it may still return a find after that.
-func (p searchPlan) search(
-	ctx context.Context, try func(context.Context, searchTask) (*find, error), show func(searchProgress),
-) (*find, searchProgress) {
-	ctx, cancel := context.WithTimeout(ctx, searchTime)
-	defer cancel()
+// divide sets the numbers of seeds and scenarios.
+func (p *searchPlan) divide(work float64) {
+	tasks := []*searchTask{&p.hunt, &p.courseTests, &p.otherTests}
+	shares := []float64{huntShare, courseTestsShare, otherTestsShare}
+	if p.otherTests.series == nil {
+		shares[1] += otherTestsShare // the hunt's share is the same with and without a course
+	}
 
-	var progress searchProgress
-	for task := range p.tasks() {
-		if !p.hasWork(progress) {
-			break
+	sum := 0.0
+	for i, t := range tasks {
+		if t.series != nil {
+			sum += shares[i]
 		}
-		if progress.errs[task.method] != nil {
+	}
+	for i, t := range tasks {
+		if t.series == nil {
 			continue
 		}
-
-		found, err := try(ctx, task)
-		if found != nil || ctx.Err() != nil {
-			return found, progress
+		t.count = 1
+		t.count = roundDown(max(1, int(work*shares[i]/sum/t.work())))
+		if t.method == evidence.Seeds {
+			t.count = min(t.count, maxSearchSeeds)
 		}
-		if err == nil {
-			progress.reached[task.method] = task.reaches
-		}
-		progress.errs[task.method] = err
-		show(progress)
 	}
-	return nil, progress
 }
 
-// hasWork reports whether a method is left that has neither failed nor finished.
-func (p searchPlan) hasWork(progress searchProgress) bool {
-	hasRaceTests := p.checksRaces && progress.reached[byRaces] < len(p.tests)
-	return (hasRaceTests && progress.errs[byRaces] == nil) ||
-		progress.errs[bySeeds] == nil ||
-		(p.hunts && progress.errs[byHunt] == nil)
-}
-
-// hasFailed reports whether a method that should have worked ended with an error. Some labs have no hunt.
-func (s searchProgress) hasFailed(m searchMethod) bool {
-	return s.errs[m] != nil && !errors.Is(s.errs[m], grader.ErrNoTests)
-}
-
-// planSearch returns the plan that follows the passing result res, which has only the tests that the student may see.
-// ok is false if no such test has run.
-func (g *grading) planSearch(p *grader.Program, res *grader.Result) (plan searchPlan, ok bool) {
-	plan = searchPlan{
-		firstSeed: max(g.spec.Seed, 1),
-		// The student has yet to fix the races in the report, and the detector would only find them again.
-		checksRaces: len(res.Races()) == 0,
-		// A hunt has the default work limit, so it would accuse code that needs the course's higher one.
-		hunts: g.spec.Match == nil && g.spec.Fuel <= grader.DefaultFuel && coversHunt(p, res),
+// roundDown keeps the first two digits of n.
+func roundDown(n int) int {
+	unit := 1
+	for n/unit >= 100 {
+		unit *= 10
 	}
+	return n / unit * unit
+}
+
+// searchedTests returns the tests of the visible result res that a search repeats. It leaves out the tests that can't
+// fail, because the course file gives them full marks.
+func (g *grading) searchedTests(res *grader.Result) (tests []*grader.TestResult) {
 	for _, part := range res.Parts {
-		for _, t := range part.Tests {
-			if len(t.Runs) > 0 {
-				plan.tests = append(plan.tests, passedTest{part.Name + "/" + t.Name, len(t.Runs)})
+		for i, t := range part.Tests {
+			t.Status, t.Failure = grader.Failed, new(grader.Failure)
+			if len(t.Runs) > 0 && g.countsAsFailure(&t) {
+				tests = append(tests, &part.Tests[i])
 			}
 		}
 	}
-	return plan, plan.tests != nil
+	return tests
+}
+
+func testName(t *grader.TestResult) string { return t.Part + "/" + t.Name }
+
+// isExtraTest reports whether the code comes from MIT's course, and that course lacks the test.
+func isExtraTest(t *grader.TestResult) bool { return t.InCourse != nil && !*t.InCourse }
+
+// hunts reports whether random scenarios suit the code that has the passing result res.
+func (g *grading) hunts(p *grader.Program, res *grader.Result) bool {
+	// A hunt has the default work limit, so it would accuse code that needs the course's higher one.
+	return g.spec.Match == nil && g.spec.Fuel <= grader.DefaultFuel && p.CheckHuntable() == nil && coversHunt(p, res)
 }
 
 // coversHunt reports whether res has tests of every part of the built-in lab whose scenarios a hunt runs. A scenario

@@ -77,6 +77,7 @@ func (c *Commands) soak(ctx context.Context, f *selectFlags, args []string) erro
 	if res == nil {
 		return session.NoVerdict(err)
 	}
+	g.evidenceStore(program).Add(g.recordOfSoak(res))
 
 	if c.JSON {
 		if err := session.WriteJSON(c.Stdout, res); err != nil {

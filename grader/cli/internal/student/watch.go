@@ -32,9 +32,10 @@ func (c *Commands) WatchCommand() *cobra.Command {
 		Long: c.Tr(`Grade the folder, and grade it again each time your code changes. Tests that failed last
 time run first. Saving a file cancels the grading in progress.
 
-After a pass, watch searches for rare bugs for five minutes. It checks the selected tests
-for data races, and repeats them with more seeds. If you select the whole lab, it also
-hunts with random faults. A find costs no points, and is tried first after the next save.
+After a pass, watch searches for rare bugs. It checks the selected tests for data races,
+and repeats them with more seeds. If you select the whole lab, it also hunts with random
+faults. The search does a fixed amount of work, about five minutes on four cores, and goes
+on where it last stopped. A find costs no points, and is tried first after the next save.
 There is no search in steps and exams, or with --until-pass or --json.
 
 In a terminal, the report scrolls with the arrow keys and Space, and these keys work:
@@ -42,23 +43,24 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
   h  show the next hint            b  open the failing run in the browser
   d  show or hide the details      n  go to the next part or step, after a pass
   l  show or hide the run's log    p  go back one step
-  q  quit
+  c  continue a finished search    q  quit
 
 In the log, / searches, n and N go to the next and the previous match, and m and M to the
 next and the previous mark.`,
 			`为文件夹评分，之后每当代码有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
 进行的评分。
 
-通过之后，watch 会用五分钟继续查找罕见的错误：检查所选测试中的数据竞争，并用更多种子重复
-这些测试。如果选择的是整个实验，还会像 hunt 那样注入随机故障。发现的问题不扣分，下次保存后
-会先重试它。分步练习和测验不做这种查找，使用 --until-pass 或 --json 时也不做。
+通过之后，watch 会继续查找罕见的错误：检查所选测试中的数据竞争，并用更多种子重复这些测试。
+如果选择的是整个实验，还会像 hunt 那样注入随机故障。查找的工作量是固定的，四个核大约需要
+五分钟，并且会从上次停下的地方继续。发现的问题不扣分，下次保存后会先重试它。分步练习和测验
+不做这种查找，使用 --until-pass 或 --json 时也不做。
 
 在终端里，可以用方向键和空格键滚动报告，还可以使用这些按键：
 
   h  显示下一条提示                b  在浏览器中打开失败的运行
   d  显示或隐藏细节                n  通过之后，进入下一部分或下一步
   l  显示或隐藏这次运行的日志      p  返回上一步
-  q  退出
+  c  查找完成之后，继续查找        q  退出
 
 在日志里，按 / 搜索，按 n 和 N 跳到下一处和上一处匹配，按 m 和 M 跳到下一处和上一处标记。`),
 		Example: c.Tr(`  grade watch                   watch the current folder

@@ -80,8 +80,12 @@ func (s *labWatch) revealHint() bool {
 	return true
 }
 
-// navigate handles the key n, which selects the next part of the lab if the graded parts passed.
+// navigate handles the key n, which selects the next part of the lab if the graded parts passed, and the key c,
+// which continues a finished search.
 func (s *labWatch) navigate(key rune) error {
+	if key == 'c' && s.finds.resume != nil {
+		s.finds.resume()
+	}
 	if part := s.nextPart(); key == 'n' && part != "" {
 		s.g.spec.Parts = []string{part}
 		s.finds = findState{} // a find belongs to the part that the student leaves
@@ -179,6 +183,7 @@ func (s *labWatch) hasWholeResult() bool {
 func (s *labWatch) writeNotes(b *strings.Builder) {
 	b.WriteString(s.c.bundledLabLine(s.g))
 	b.WriteString(s.c.hiddenTestsLine(s.last.hidden))
+	b.WriteString(s.c.evidenceLines(s.g, s.last.program, s.last.res))
 	if next := s.nextPart(); next != "" {
 		b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+shell.Quote(next))))
 	}

@@ -6,8 +6,10 @@ package student
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/evidence"
 	"github.com/raftlab/raftlab/grader/cli/internal/screen"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
@@ -19,6 +21,9 @@ type findState struct {
 	open      *find // the last find, unless it is gone
 	isCurrent bool  // the current code has shown that find
 	isGone    bool  // the last find is gone, and the screen says so
+
+	// resume continues a search that has finished, and does nothing at other times. It may be nil.
+	resume func()
 }
 
 // hasPassed reports whether r is a passing result of all selected tests.
@@ -51,31 +56,61 @@ func (s *watchSession) search(ctx context.Context) {
 		}
 	}
 
-	plan, ok := fd.g.planSearch(last.program, last.res)
+	plan, ok := fd.g.planSearch(last.program, last.res, searchWork)
 	if !ok || ctx.Err() != nil {
 		return
 	}
-	status := searchStatus{s.c, &fd.g, plan}
-	showProgress := func(p searchProgress) { s.showStatus(status.running(p)) }
-	showProgress(searchProgress{})
 	if s.screen == nil {
-		s.c.Print("Meanwhile, searching for rare bugs for up to %.0f minutes\n", "同时继续查找罕见的错误，最多 %.0f 分钟\n",
-			searchTime.Minutes())
+		s.c.Print("Meanwhile, searching for rare bugs\n", "同时继续查找罕见的错误\n")
 	}
 
 	fd.g.workers = searchWorkers(fd.g.workers)
 	fd.onShrink = func() {
 		s.showStatus(s.c.Tr("A scenario fails. Shrinking it to a short script", "有一个场景失败了，正在把它缩减成简短的脚本"))
 	}
-	try := func(limited context.Context, task searchTask) (*find, error) { return fd.try(ctx, limited, task) }
-	found, progress := plan.search(ctx, try, showProgress)
-	switch {
-	case ctx.Err() != nil:
-	case found != nil:
-		s.showFind(ctx, found)
-	default:
-		s.say(status.ended(progress))
+	search := &search{
+		plan: plan, try: fd.try, store: fd.g.evidenceStore(last.program), record: fd.g.recordOf(last.res),
 	}
+	for lap := 0; s.searchLap(ctx, search, lap); {
+		if s.screen == nil { // the screen has the counts already
+			fmt.Fprint(s.c.Stdout, s.c.formatSummary(fd.g.summarize(last.program, last.res, &search.record)))
+		}
+		s.say(s.c.searchEnded(&fd.g, search, s.screen != nil))
+		if !s.waitForKeyC(ctx) {
+			return
+		}
+		lap = search.nextLap(lap)
+	}
+}
+
+// searchLap runs one lap of a search, and displays its progress and its find. It reports whether the lap has ended
+// without a find.
+func (s *watchSession) searchLap(ctx context.Context, search *search, lap int) bool {
+	begin := time.Now()
+	found := search.run(ctx, lap, func(p searchProgress) {
+		s.showStatus(s.c.searchStatus(p, time.Since(begin)))
+		s.refit() // the report has the counts
+	})
+	if found != nil && ctx.Err() == nil {
+		s.showFind(ctx, found)
+	}
+	return found == nil && ctx.Err() == nil
+}
+
+// waitForKeyC waits until the student continues a finished search. It returns false if ctx ends first, or if there are
+// no keys.
+func (s *watchSession) waitForKeyC(ctx context.Context) bool {
+	if s.screen == nil {
+		return false
+	}
+	pressed, press := context.WithCancel(ctx)
+	defer press()
+	s.mu.Lock()
+	s.finds.resume = press
+	s.mu.Unlock()
+
+	<-pressed.Done()
+	return ctx.Err() == nil
 }
 
 // retryFind implements watcher.retryFind.
@@ -111,6 +146,9 @@ func (s *watchSession) retry(ctx context.Context, fd *finder, earlier *find) *fi
 	again, err := fd.retry(ctx, earlier)
 	if ctx.Err() != nil {
 		return nil
+	}
+	if again != nil {
+		fd.g.evidenceStore(fd.program).Add(again.record())
 	}
 
 	s.mu.Lock()
@@ -168,7 +206,7 @@ func (s *watchSession) writeFindExtras(ctx context.Context, r *watchResult) erro
 
 	f, res := *s.f, explain.Alone(r.find.test)
 	f.show.Replay = r.find.replayCommand
-	if r.find.method == byHunt {
+	if r.find.method == evidence.Hunt {
 		f.save = "" // the script is saved there already
 	}
 	if err := s.c.writeArtifacts(ctx, program, res, nil, &f); err != nil || !f.prints.enabled {

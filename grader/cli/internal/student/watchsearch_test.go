@@ -1,6 +1,7 @@
 package student
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,8 +10,12 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/cli/internal/evidence"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/golden"
@@ -36,6 +41,7 @@ func watchCopy(t *testing.T, server string, args ...string) *searchFolder {
 	}
 	t.Setenv("LC_ALL", "en_US.UTF-8")
 	t.Chdir(dir)
+	EvidenceScope = dir
 
 	out := new(strings.Builder)
 	c := &Commands{Session: &session.Session{Lang: "en", Stdout: out, Stderr: io.Discard}}
@@ -96,6 +102,7 @@ func TestSearchFindsARareSeed(t *testing.T) {
 	s.pass()
 	s.search(t.Context())
 	g.Add("the find, with its command and the points", s.lastRows(10))
+	g.Add("grade mentions it after a pass", s.c.evidenceLines(s.g, s.last.program, s.last.res))
 
 	s.c.Lang = "zh"
 	g.Add("in Chinese", s.lastRows(5))
@@ -125,6 +132,7 @@ func TestSearchFindsADataRace(t *testing.T) {
 	s.pass()
 	s.search(t.Context())
 	g.Add("the find, with its command and the points", s.lastRows(14))
+	g.Add("grade mentions it after a pass", s.c.evidenceLines(s.g, s.last.program, s.last.res))
 
 	s.save("raft/raft.go", unlocked, "")
 	g.Add("after the repair", s.retried())
@@ -135,7 +143,7 @@ func TestSearchRetriesAHuntsScript(t *testing.T) {
 	s := watchCopy(t, "example-bug", "election/initial")
 	s.pass()
 	fd := &finder{c: s.c, g: *s.g, f: s.f, program: s.last.program, onShrink: func() {}}
-	found, err := fd.tryHunt(t.Context(), t.Context(), grader.HuntSpec{Seed: 21, First: 12, Scenarios: 1})
+	found, err := fd.tryHunt(t.Context(), grader.HuntSpec{Seed: 21, First: 12, Scenarios: 1})
 	if found == nil {
 		t.Fatalf("no find: %v", err)
 	}
@@ -171,14 +179,14 @@ func TestSearchHuntsOnlyInAWholeLab(t *testing.T) {
 	for i, part := range s.g.lab.Parts {
 		test := grader.TestResult{Name: part.Tests[0].Name, Runs: make([]grader.RunResult, 1)}
 		res.Parts = append(res.Parts, grader.PartResult{Name: part.Name, Tests: []grader.TestResult{test}})
-		plan, _ := s.g.planSearch(program, res)
-		if want := i == len(s.g.lab.Parts)-1; plan.hunts != want {
-			t.Errorf("with the parts up to %s, hunts = %v, want %v", part.Name, plan.hunts, want)
+		plan, _ := s.g.planSearch(program, res, searchWork)
+		if hunts, want := plan.hunt.count > 0, i == len(s.g.lab.Parts)-1; hunts != want {
+			t.Errorf("with the parts up to %s, hunts = %v, want %v", part.Name, hunts, want)
 		}
 	}
 
 	s.g.spec.Match = regexp.MustCompile("a")
-	if plan, _ := s.g.planSearch(program, res); plan.hunts {
+	if plan, _ := s.g.planSearch(program, res, searchWork); plan.hunt.count > 0 {
 		t.Error("a selection of single tests has a hunt")
 	}
 }
@@ -206,29 +214,78 @@ func TestOnlyALabsPassStartsASearch(t *testing.T) {
 	}
 }
 
+// The test interrupts real runs by the clock, so each execution tries other moments.
+func TestInterruptionsAndWorkersChangeNoSearch(t *testing.T) {
+	s := watchCopy(t, "example-bug", "election/initial", "persistence/crash_points")
+	s.pass()
+	plan, _ := s.g.planSearch(s.last.program, s.last.res, searchWork/100)
+	plan.hunt = searchTask{evidence.Hunt, []searchSeries{{"21", 1}}, 0, 8 * searchRounds}
+
+	run := func(ctx context.Context, store evidence.Store, workers int) *find {
+		fd := &finder{c: s.c, g: *s.g, f: s.f, program: s.last.program, onShrink: func() {}}
+		fd.g.workers = workers
+		return (&search{plan: plan, try: fd.try, store: store}).run(ctx, 0, func(searchProgress) {})
+	}
+
+	whole, pieces := evidence.Open(t.TempDir(), "key"), evidence.Open(t.TempDir(), "key")
+	want := run(t.Context(), whole, 1)
+	for i := range 10 {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Duration(i)*30*time.Millisecond)
+		run(ctx, pieces, 1+i%3)
+		cancel()
+	}
+	got := run(t.Context(), pieces, 4)
+
+	if want == nil || got == nil || got.command != want.command {
+		t.Errorf("the interrupted searches find %+v, and the whole one %+v", got, want)
+	}
+	if d := cmp.Diff(whole.Read(), pieces.Read()); d != "" {
+		t.Errorf("the counts differ (-whole +interrupted):\n%s", d)
+	}
+}
+
 func TestSearchStatus(t *testing.T) {
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
 	}
-	whole := searchPlan{tests: make([]passedTest, 98), checksRaces: true, hunts: true}
-	onePart := searchPlan{tests: make([]passedTest, 13), checksRaces: true}
-	progress := func(races, seeds, scenarios int) searchProgress {
-		return searchProgress{reached: [...]int{races, seeds, scenarios}}
-	}
-	noHunt, noDetector := progress(98, 9, 0), progress(0, 30, 1450)
-	noHunt.errs[byHunt] = grader.ErrNoTests
-	noDetector.errs[byRaces] = errors.New("the program needs too many probes")
+	whole := &search{plan: searchPlan{hunt: searchTask{count: 1}}}
+	noDetector := &search{plan: whole.plan, errs: map[evidence.Method]error{evidence.Races: errors.New("too many probes")}}
 
 	g := golden.NewTranscript(t)
 	for _, lang := range []string{"en", "zh"} {
-		s := searchStatus{&Commands{Session: &session.Session{Lang: lang}}, &grading{lab: lab}, whole}
-		g.Add(lang+": at the start", s.running(searchProgress{}))
-		g.Add(lang+": after a round", s.running(progress(40, 2, 50)))
-		g.Add(lang+": at the end", s.ended(progress(98, 30, 1450)))
-		g.Add(lang+": a lab without a hunt", s.ended(noHunt))
-		g.Add(lang+": the race detector doesn't work", s.ended(noDetector))
-		s.plan, s.g.spec.Parts = onePart, []string{"election"}
-		g.Add(lang+": one part", s.ended(progress(13, 900, 0)))
+		c, all := &Commands{Session: &session.Session{Lang: lang}}, &grading{lab: lab}
+		g.Add(lang+": at the start", c.searchStatus(searchProgress{total: 100, left: 100}, 0))
+		g.Add(lang+": after a minute", c.searchStatus(searchProgress{100, 80, 20}, time.Minute))
+		g.Add(lang+": a later command goes on", c.searchStatus(searchProgress{100, 20, 20}, time.Minute))
+		g.Add(lang+": almost done", c.searchStatus(searchProgress{100, 0.5, 99.5}, 5*time.Minute))
+		g.Add(lang+": at the end", c.searchEnded(all, whole, true))
+		g.Add(lang+": without a terminal", c.searchEnded(all, whole, false))
+		g.Add(lang+": the race detector doesn't work", c.searchEnded(all, noDetector, true))
+		onePart := &grading{lab: lab, spec: grader.Spec{Parts: []string{"election"}}}
+		g.Add(lang+": one part", c.searchEnded(onePart, new(search), true))
+	}
+}
+
+func TestEvidenceSummary(t *testing.T) {
+	finished := evidenceSummary{
+		course: testRuns{28, 260}, extra: testRuns{70, 70}, inCourse: true, hasMoreSeeds: true,
+		raceTests: 98, checked: 98, scenarios: 3900,
+	}
+	g := golden.NewTranscript(t)
+	for _, lang := range []string{"en", "zh"} {
+		c := &Commands{Session: &session.Session{Lang: lang}}
+		add := func(name string, s evidenceSummary) { g.Add(lang+": "+name, c.formatSummary(s)) }
+		add("a finished search in a checkout", finished)
+		add("--seeds outside a checkout", evidenceSummary{course: testRuns{98, 20}, hasMoreSeeds: true, raceTests: 98})
+		add("one test", evidenceSummary{course: testRuns{1, 5000}, hasMoreSeeds: true, raceTests: 1})
+		add("only a hunt", evidenceSummary{course: testRuns{98, 1}, raceTests: 98, scenarios: 1})
+		add("some race checks", evidenceSummary{course: testRuns{39, 1}, raceTests: 39, checked: 12, cut: 2})
+		add("a failure", evidenceSummary{find: "grade replay hunt-1-86.star"})
+		add("a data race", evidenceSummary{find: "grade race election/many", isRace: true})
+
+		if got := c.formatSummary(evidenceSummary{course: testRuns{98, 1}, raceTests: 98}); got != "" {
+			t.Errorf("a default grading has the summary %q, want none", got)
+		}
 	}
 }
