@@ -90,7 +90,9 @@ func (r *replay) list(symptom Symptom) (list []*finding, sure bool) {
 		isIndependent := !f.canFollow && slices.Contains(ownStalls, f.rule)
 		if !f.rule.isStall() {
 			// No known mistake precedes the earliest forbidden step, so that step is no consequence.
-			isIndependent, isEarliest = !f.canFollow || isEarliest, false
+			isObedient := slices.ContainsFunc(f.obeys, func(c *call) bool { return !c.Refused() })
+			isIndependent = isEarliest || !(f.canFollow || isObedient)
+			isEarliest = false
 		}
 		if isIndependent && !listed[f.titleID()] {
 			list, listed[f.titleID()] = append(list, f), true

@@ -139,6 +139,8 @@ type finding struct {
 	// canFollow is set if correct code may take this step after another mistake. The finding is then not listed next to
 	// a cause.
 	canFollow bool
+	// obeys lists requests that asked for this step. Unless the server goes on to refuse all of them, that is like canFollow.
+	obeys []*call
 
 	// observed is the observer's name for the mistake if reportObserved made the finding, and otherwise "".
 	observed observer.Rule

@@ -297,7 +297,12 @@ var followerCommit = &rule{
 			"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request,
 		).marking(r.markChange(s, r.Commit, allElements)).upTo(i)
 		f.isHarmless = r.harmlessIfKept(i, term)
-		f.canFollow = r.unreadable || slices.ContainsFunc(s.requests, func(c *call) bool { return c.mayCommit(i) })
+		f.canFollow = r.unreadable
+		for _, c := range s.requests {
+			if c.mayCommit(i) {
+				f.obeys = append(f.obeys, c)
+			}
+		}
 	},
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.commit > max(c.old.commit, c.saved.commit) && r.hasUncommitted(s, s.commit) {
@@ -312,7 +317,7 @@ var followerCommit = &rule{
 // mayCommit reports whether request c may have told its receiver to commit the entry with index i.
 func (c *call) mayCommit(i int64) bool {
 	switch {
-	case c.asksForVote() || c.Refused():
+	case c.asksForVote():
 		return false
 	case !c.isAppend() || !c.namesEntry() || !c.request.Commit.Known():
 		return true
