@@ -21,10 +21,17 @@ import (
 var pairs = []struct{ failing, harmless string }{
 	{"bugs/old-append-reply-counted", "pairs/deposed-leader-finishes-rounds"},
 	{"bugs/match-not-reset", "pairs/deposed-leader-finishes-rounds"},
+	{"bugs/vote-by-length", "bugs/commit-index-announced-early"},
+	{"bugs/commit-checked-before-append", "bugs/commit-index-announced-early"},
+	{"bugs/vote-without-log-check", "bugs/new-term-not-saved"},
+	{"bugs/match-from-next", "bugs/append-not-saved"},
+	{"bugs-beginner/vote-by-length", "bugs-beginner/append-not-saved"},
 
 	// Stalls.
 	{"bugs/length-hint-too-high", "bugs/append-answered-before-saved"},
 	{"bugs-pure/back-up-dropped", "bugs-pure/entries-not-saved"},
+	{"bugs/leader-commit-ignored", "bugs/append-not-saved"},
+	{"ruler/a/commit-read-after-delivery", "ruler/a/received-entries-not-saved"},
 
 	// Services.
 	{"bugs-kv/append-keeps-version", "bugs-kv/read-from-leaders-map"},

@@ -5,6 +5,10 @@
 // to break a rule of Raft, and that can have led to this failure. Here it is the reply that granted the unsaved
 // vote in that term. A diagnosis only explains a failure: no verdict may depend on it.
 //
+// A real program often has several mistakes, and a run doesn't show which of them did the damage. So further mistakes
+// that can have led to the failure are listed next to the cause, and a report then calls none of them the cause. A
+// listed step must be wrong by its server's own state and inputs, because correct code breaks rules too after a mistake.
+//
 // A wrong explanation misleads students, so in doubt the package gives none. A message states only confirmed facts:
 // package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables.
 //
@@ -48,8 +52,8 @@
 //     event to the rules (rules_*.go). A rule that detects its mistake reports a finding. So does each wrong step
 //     that package observer sees (observed.go).
 //  2. choose.go drops the findings from which the cluster recovered, and picks the remaining finding that best
-//     explains the violated property.
-//  3. The files lines*.go search the trace for the positions of that finding, and places*.go for its place.
+//     explains the violated property. also.go lists the others that are wrong by themselves.
+//  3. The files lines*.go search the trace for the positions of these findings, and places*.go for their places.
 //
 // Panics are explained mainly from stack traces (rules_faults.go). Two kinds of records lead from a symptom back to an
 // earlier step: a goroutine waits for a lock that another holds (rules_locks.go), and a sender on applyCh goes on from
@@ -88,8 +92,9 @@
 //     explain. cluster.go describes the known state of each server, and hints.go contains the hints. The condition may
 //     use only confirmed facts. An unidentified variable reads as 0, so check r.Vote != "" before you compare s.vote
 //     with a server ID. If the message is about one statement, pass a placeFinder to the finding's method marking.
-//  2. Add the rule to a list in rule.go: to `wrongSteps` if Raft or the lab forbids the behavior, or to `stalls` if a
-//     correct server may show it for a while. If several stalls fit the same topic, the earliest in the list wins.
+//  2. Add the rule to a list in choose.go: to `wrongSteps` if Raft or the lab forbids the behavior, or to `stalls` if a
+//     correct server may show it for a while. If several stalls fit the same topic, the earliest in the list wins. If
+//     correct code can take the step after another mistake, also add the message's ID to `consequences` in also.go.
 //  3. Add a case to ruleCases in rules_test.go, with and without the mistake. script_test.go defines the actions that
 //     a case can use. Run this package's tests.
 //  4. Add a check of the rule's message against the simulator's trace to a list such as electionSentences in
