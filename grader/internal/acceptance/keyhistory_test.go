@@ -187,7 +187,8 @@ func TestHistoryLeavesAnInnocentGetAlone(t *testing.T) {
 		{"history-write-taken-for-duplicate", "kvraft", "service/answers",
 			[]string{`in Do .*?d.Serial\+1 >= args.Serial`, `!kv.data\[args.Key\]`}},
 		{"history-writes-never-stored", "kvraft", "service/basic", []string{`args.Kind == "append"`, `!kv.data\[args.Key\]`}},
-		{"history-shard-copied-early", "shardkv", "shards/group_crashes", []string{`lacks the key's latest value`, `!│`}},
+		{"history-shard-copied-early", "shardkv", "shards/group_crashes",
+			[]string{`Group 1 has \S+ when it answers Move, but group 3 goes on without`, `!server.go:\d+, in [gG]et`}},
 		{"history-snapshot-in-lower-case", "kvraft", "snapshots/recover", []string{`lacks the key's latest value`, `!│`}},
 	} {
 		t.Run(c.program, func(t *testing.T) {
