@@ -18,6 +18,10 @@ var (
 	refusalName = regexp.MustCompile(`(?i)wrong|not_?leader|timed?_?out$|retry|fail`)
 )
 
+// retryName matches the names of those refusals that can't be an operation's result. A TestAndSet may well end with
+// ErrFailed or ErrWrongValue.
+var retryName = regexp.MustCompile(`(?i)(wrong|not)_?(leader|group|shard)|timed?_?out$|retry`)
+
 // scalarsIn returns the fields of a message and of its nested structs, apart from lists and maps.
 func (r *serviceRun) scalarsIn(message *sim.Record) []payload.Field {
 	list, known := r.scalars[string(message.Data)]
@@ -83,12 +87,12 @@ func statusIn(fields []payload.Field) (s replyStatus) {
 			isFollower = isFollower || (text != "true" && strings.HasSuffix(f.Name, "Leader"))
 		case isBool && refusalName.MatchString(f.Name):
 			s.refuses = s.refuses || text == "true"
-			s.asksAgain = s.asksAgain || text == "true"
+			s.asksAgain = s.asksAgain || (text == "true" && retryName.MatchString(f.Name))
 		case errorName.MatchString(f.Name):
 			isResult := slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, text)
 			s.grants = s.grants || isResult
 			s.refuses = s.refuses || (!isResult && strings.HasPrefix(text, `"Err`))
-			s.asksAgain = s.asksAgain || refusalName.MatchString(strings.Trim(text, `"`))
+			s.asksAgain = s.asksAgain || retryName.MatchString(strings.Trim(text, `"`))
 		default:
 			continue
 		}

@@ -75,7 +75,7 @@ func (r *serviceRun) triesForKey(o *clientOp) []*try {
 }
 
 // findAcceptedRefusal returns the RPC with the last reply that the finished operation o got, if that is a refusal. It
-// returns nil if any reply has a result, because a clerk may ask several servers at once.
+// returns nil if another reply may have a result, because a clerk may ask several servers at once.
 func (r *serviceRun) findAcceptedRefusal(o *clientOp) (last *try) {
 	for _, c := range r.triesForKey(o) {
 		switch {
@@ -86,7 +86,12 @@ func (r *serviceRun) findAcceptedRefusal(o *clientOp) (last *try) {
 			last = c
 		}
 	}
-	if last == nil || !r.isRefusal(last) {
+
+	// A clerk that sends a further request has not taken the replies before it for a result.
+	mayBeTaken := func(c *try) bool {
+		return happensBefore(c.Returned, o.end) && c.Returned > last.Sent && !r.isRefusal(c)
+	}
+	if last == nil || slices.ContainsFunc(r.triesForKey(o), mayBeTaken) {
 		return nil
 	}
 	return last
@@ -96,7 +101,10 @@ func (r *serviceRun) findAcceptedRefusal(o *clientOp) (last *try) {
 // results, such as ErrDuplicate. So either the name must tell, or the handler must have given up its wait for Raft.
 func (r *serviceRun) isRefusal(c *try) bool {
 	status := r.statusOf(c)
-	if status.asksAgain {
+	switch {
+	case status.grants, status.text == r.usualStatus:
+		return false // the clerk may rightly ignore the other fields, as in {WrongLeader:true Err:"OK"} for a duplicate
+	case status.asksAgain:
 		return true
 	}
 	isUnusual := status.text != "" && r.usualStatus != ""
