@@ -88,6 +88,7 @@
 <style>
   .sentence {
     overflow-wrap: anywhere;
+    white-space: pre-line; /* a list of mistakes has a line for each */
   }
   .small {
     font-size: var(--s1);
