@@ -126,7 +126,7 @@ func joinReplicas(entries []entry, groupOf func(node int) int) []entry {
 		code          string
 	}
 	kept := entries[:0]
-	originals := map[key][]int{} // indexes into `kept`
+	originals := map[key][]int{} // ascending indexes into `kept`
 	firstFree := map[int]int{}   // by node: the index after its last row
 	for _, e := range entries {
 		if e.Kind == FaultRow && e.message == nil {
@@ -134,8 +134,8 @@ func joinReplicas(entries []entry, groupOf func(node int) int) []entry {
 		}
 		if e.Kind == ChangeRow && e.index > 0 {
 			k := key{groupOf(e.Node), e.index, e.changes[0].digest, fmt.Sprint(e.File, e.Lines)}
-			i := slices.IndexFunc(originals[k], func(i int) bool { return i >= firstFree[e.Node] })
-			if i >= 0 && !e.keepsItsRow() {
+			i, _ := slices.BinarySearch(originals[k], firstFree[e.Node])
+			if i < len(originals[k]) && !e.keepsItsRow() {
 				original := &kept[originals[k][i]]
 				original.absorb(&e.LogRow)
 				original.Others = append(original.Others, e.Node)

@@ -100,13 +100,7 @@ func isZero(v *exectrace.Value) bool {
 }
 
 func (c *traceReader) statementOf(s exectrace.State, d exectrace.Difference) *place.Place {
-	var fields []string
-	for _, step := range d.Path {
-		if step.Kind == exectrace.Field {
-			fields = append(fields, step.Name)
-		}
-	}
-	return place.Changes(c.trace, s.At, fields...)
+	return place.Changes(c.trace, s.At, d.Path.Fields()...)
 }
 
 // describeDifferences returns a text such as `data["k"].Value="x" .Version=2`. A path that begins with a dot continues

@@ -120,7 +120,7 @@ func chooseHistory(earlier *grader.Cause, found Findings) (*grader.KeyHistory, i
 	isComplete := BreaksLaw(c) || (!c.What.IsZero() && c.Lines != nil)
 	switch {
 	case BreaksLaw(c) && hasMark:
-		return nil, i18n.Text{} // a report explains only one broken rule, and a law holds for every key
+		return nil, i18n.Text{} // a law holds for every key, and a wrong step in the history is listed next to it
 	case IsSilentRaft(c):
 		return nil, i18n.Text{} // nothing reaches the service, so Raft's messages explain more
 	case isComplete && !hasMark && !IsFromHistory(c):

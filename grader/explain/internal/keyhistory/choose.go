@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/explain/internal/activity"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // The numbers of rows that a report is filled up to.
@@ -367,7 +368,7 @@ func (s *scope) addCode(out *grader.KeyRow, code []int, c *call) {
 			}
 			out.Lines = append(out.Lines, grader.KeyLine{
 				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Path: i,
-				Indent: l.Indent, Rank: l.Rank + 1, IsDetail: l.IsDetail, Values: i18n.Join(values, comma),
+				Indent: l.Indent, Rank: l.Rank + 1, IsDetail: l.IsDetail, Values: i18n.Join(values, wording.Comma),
 			})
 		}
 		if p.MoreLines > 0 {

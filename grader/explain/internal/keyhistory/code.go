@@ -96,7 +96,7 @@ func (s *scope) findWrites(c *change) []int {
 func (s *scope) findWrite(v *version) int {
 	var fields []string
 	for _, x := range v.changed {
-		fields = append(fields, fieldsOf(x.path)...)
+		fields = append(fields, x.path.Fields()...)
 	}
 
 	const closeBy, maxDistance = 4, 14 // in statements

@@ -105,7 +105,7 @@ func (s *scope) valuesFor(st *statement, whole *exectrace.Value, in input) map[s
 	values := map[string]*exectrace.Value{}
 	var visit func(p exectrace.Path, v *exectrace.Value, inConfig bool)
 	visit = func(p exectrace.Path, v *exectrace.Value, inConfig bool) {
-		fields := fieldsOf(p)
+		fields := p.Fields()
 		names := func(o operand) bool {
 			if slices.ContainsFunc(whole.Parts, func(part exectrace.Part) bool { return part.Step.Name == o.fields[0] }) {
 				return slices.Equal(o.fields, fields)

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // The maximum lengths of texts, in characters.
@@ -36,11 +37,9 @@ func shorten(text string, n int) string {
 	return string(runes[:n/3]) + "…" + string(runes[len(runes)-(n-n/3-1):])
 }
 
-var comma = i18n.New(", ", "，")
-
 func quote(text string) string { return strconv.Quote(shorten(text, maxValue)) }
 
-func seconds(t sim.Time) string { return fmt.Sprintf("%.3f s", float64(t)/float64(sim.Second)) }
+func seconds(t sim.Time) string { return wording.Milliseconds(t) }
 
 func (s *scope) title() i18n.Text {
 	switch {
@@ -158,7 +157,7 @@ func (s *scope) formatDelta(d delta) i18n.Text {
 		switch {
 		case inRemoved, after == present && slices.ContainsFunc(variables, v.contains):
 		case len(parts) == maxParts:
-			return i18n.Join(append(parts, i18n.Verbatim("…")), comma)
+			return i18n.Join(append(parts, i18n.Verbatim("…")), wording.Comma)
 		case after == nil:
 			parts = append(parts, i18n.Sprintf("%s removed", "删除 %s", names.name(v)))
 		case after == present && s.hasKey && !v.ofKey:
@@ -169,7 +168,7 @@ func (s *scope) formatDelta(d delta) i18n.Text {
 			parts = append(parts, i18n.Verbatim(names.name(v)+" "+s.formatValue(v.path.LastField(), before)+"→"+s.formatValue(v.path.LastField(), after)))
 		}
 	}
-	return i18n.Join(parts, comma)
+	return i18n.Join(parts, wording.Comma)
 }
 
 func (r *run) fieldsIn(message *sim.Record) []payload.Field {

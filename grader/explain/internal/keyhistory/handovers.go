@@ -199,7 +199,7 @@ func (b *builder) findPacking(c *call, value string) []int {
 
 	var holders []string // the server's fields in which the value is
 	for v, held := range b.stateAt(c.request.Node, c.sent) {
-		if fields := fieldsOf(v.path); strings.Contains(held.Text, value) && len(fields) > 0 {
+		if fields := v.path.Fields(); strings.Contains(held.Text, value) && len(fields) > 0 {
 			holders = append(holders, fields[0])
 		}
 	}

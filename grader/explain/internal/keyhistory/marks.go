@@ -100,7 +100,7 @@ func (b *builder) placeOfChange(f finding) *place.Place {
 				isMeant = numberFalls(x, v.previous[x], v.state[x])
 			}
 			if _, lasts := c.delta[x]; lasts && isMeant {
-				return place.Changes(b.Trace, v.at, fieldsOf(x.path)...)
+				return place.Changes(b.Trace, v.at, x.path.Fields()...)
 			}
 		}
 	}

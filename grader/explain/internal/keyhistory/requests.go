@@ -331,8 +331,6 @@ func (b *builder) newStoredConfig(c *call) *storedConfig {
 	what := i18n.Sprintf("stores %s = %v", "保存 %s = %v", s.key, value)
 	if !s.accepted {
 		what = i18n.Sprintf("tries to store %s = %v", "试图保存 %s = %v", s.key, value)
-	}
-	if !s.accepted {
 		what = what.Add(i18n.Sprintf(": %s", "：%s", b.formatMessage(c.reply)))
 	}
 	if c.isLost() {
@@ -402,7 +400,7 @@ func (b *builder) operationRow(o *operation) *row {
 	case o.end < 0:
 		r.at = o.begin
 		r.what = i18n.Sprintf("calls %s, which has not returned", "调用 %s，尚未返回", shorten(o.text, maxCall))
-	case o.result == "OK" && b.VoidFunctions()[o.method()]:
+	case o.result == "OK" && b.isVoid[o.method()]:
 		r.what = i18n.Sprintf("%s returns", "%s 返回", shorten(o.text, maxCall))
 	}
 

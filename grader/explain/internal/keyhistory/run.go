@@ -32,6 +32,7 @@ type run struct {
 	leadsSince map[int]sim.Time   // by server: when it last became the leader
 	saved      map[int]sim.Record // by server: its last save
 	ran        map[int32][]int    // by goroutine: the positions of its statements
+	isVoid     map[string]bool    // as from VoidFunctions
 
 	// layout is some configuration of the run, which tells the lab's design. It is nil if there are no shards.
 	layout *shards.Config
@@ -99,7 +100,7 @@ type life struct {
 func newRun(t *exectrace.Trace, f Failure) *run {
 	r := &run{
 		Trace: t, failure: f, ran: map[int32][]int{}, leads: map[int]bool{}, leadsSince: map[int]sim.Time{},
-		lives: make([][]*life, f.Servers),
+		lives: make([][]*life, f.Servers), isVoid: t.VoidFunctions(),
 	}
 	r.failure.Decode = cached(f.Decode)
 	r.indexMessages()

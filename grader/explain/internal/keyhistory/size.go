@@ -44,7 +44,7 @@ func (s *scope) describeLargeSnapshot() (h *grader.KeyHistory) {
 			if isValue || v.MinEntries() <= most || len(saved.More) <= len(saved.Data) {
 				return !isValue
 			}
-			at := s.Last(server, 0, len(s.Marks), func(st *statement) bool { return encoders[st.Function] && st.Uses(fieldsOf(p)...) })
+			at := s.Last(server, 0, len(s.Marks), func(st *statement) bool { return encoders[st.Function] && st.Uses(p.Fields()...) })
 			if at < 0 {
 				return true
 			}

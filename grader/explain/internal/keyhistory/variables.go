@@ -397,7 +397,7 @@ func (s *scope) variableAt(p exectrace.Path, ofKey, ofConfig bool) *variable {
 	}
 
 	s.variables[name] = &variable{name: name, path: slices.Clone(p), ofKey: ofKey, ofConfig: ofConfig}
-	for _, field := range fieldsOf(p) {
+	for _, field := range p.Fields() {
 		if (!ofConfig || field != p.LastField()) && !slices.Contains(s.fields, field) {
 			s.fields = append(s.fields, field)
 		}
@@ -413,15 +413,6 @@ func (s *scope) isUnread(v *variable) bool {
 		}
 	}
 	return false
-}
-
-func fieldsOf(p exectrace.Path) (fields []string) {
-	for _, step := range p {
-		if step.Kind == exectrace.Field {
-			fields = append(fields, step.Name)
-		}
-	}
-	return fields
 }
 
 // equal reports whether two values of a variable are the same. Either may be nil, which equals only nil.

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // onlyWaits reports whether nothing is wrong with o but the time that it takes: it hasn't returned, or it has returned
@@ -374,5 +375,5 @@ func listStages(stages []i18n.Text) i18n.Text {
 	if last == 0 {
 		return stages[0]
 	}
-	return i18n.Sprintf("%v, and %v", "%v，然后%v", i18n.Join(stages[:last], comma), stages[last])
+	return i18n.Sprintf("%v, and %v", "%v，然后%v", i18n.Join(stages[:last], wording.Comma), stages[last])
 }
