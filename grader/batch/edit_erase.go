@@ -462,7 +462,7 @@ func (e *eraser) removePastGrades() error {
 // removeFiles deletes the student's feedback and all class-wide reports. It also deletes the submissions and results
 // that `erased`, the folder after the erasure, no longer refers to.
 func (s *Store) removeFiles(erased *folder, student string) (err error) {
-	s.removeTempFiles(0)
+	safewrite.Purge(s.dir)
 	s.cache = newCache(s.dir) // a later report would otherwise write the student's outlines into a memo again
 	needed := referencedHashes(erased.log, erased.spec)
 	for _, kind := range []string{"records", "submissions", "traces", "costs"} {

@@ -119,7 +119,7 @@ func (c *unusedCopies) remove(eraseElsewhere func(submissions []string) error) (
 	}
 	// The run writes the reports again, but only in the formats that it is asked for.
 	for _, dir := range c.labDirs {
-		ReadStore(dir).removeTempFiles(0)
+		safewrite.Purge(dir)
 		err = cmp.Or(err, removeReports(dir, "students", "gradescope", "interviews"))
 	}
 	return err

@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/confine"
@@ -98,7 +97,7 @@ func (s *Store) createFolders() error {
 			return errCreateResults(s.dir, err)
 		}
 	}
-	s.removeTempFiles(time.Hour)
+	safewrite.Sweep(s.dir)
 	return nil
 }
 
@@ -108,18 +107,6 @@ func errCreateResults(dir string, err error) error {
 
 // ReadStore returns a results folder for reading. It changes nothing and checks nothing.
 func ReadStore(dir string) *Store { return &Store{dir: dir} }
-
-// removeTempFiles removes the temporary files that killed processes left behind. It keeps files younger than `age`,
-// because another process may still be writing them.
-func (s *Store) removeTempFiles(age time.Duration) {
-	names, _ := filepath.Glob(filepath.Join(s.dir, "*", ".writing-*")) // the pattern is well formed
-	top, _ := filepath.Glob(filepath.Join(s.dir, ".writing-*"))
-	for _, name := range append(names, top...) {
-		if info, err := os.Lstat(name); err == nil && time.Since(info.ModTime()) > age {
-			os.Remove(name) // best effort: a leftover file is harmless
-		}
-	}
-}
 
 // Dir returns the path of the folder.
 func (s *Store) Dir() string { return s.dir }

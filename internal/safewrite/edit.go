@@ -5,7 +5,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 
 	"github.com/raftlab/raftlab/internal/i18n"
 )
@@ -38,23 +37,6 @@ func Add(name string, b []byte) Edit {
 		return nil
 	}
 	return e
-}
-
-// AddFS returns the edits that create all files of fsys in the folder dir, as [Add] does.
-func AddFS(dir string, fsys fs.FS) (edits []Edit, err error) {
-	err = fs.WalkDir(fsys, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		local, err := filepath.Localize(name)
-		if err != nil {
-			return &fs.PathError{Op: "create", Path: name, Err: err}
-		}
-		b, err := fs.ReadFile(fsys, name)
-		edits = append(edits, Add(filepath.Join(dir, local), b))
-		return err
-	})
-	return edits, err
 }
 
 // Update returns an edit that replaces the contents `old` with b, which was derived from them. A missing file counts as

@@ -8,7 +8,8 @@
 // The result looks as if the files had been written in place. A replaced file keeps its permissions, a symbolic link
 // still points to its file, and a new file respects the umask. Errors name the caller's file, never a temporary one.
 //
-// [Write], [Create] and [Copy] are shorthands for a single edit.
+// [Write], [Create] and [Copy] are shorthands for a single edit. They are meant for folders with thousands of files,
+// so unlike Apply, they don't look for the temporary files of killed processes. Call [Sweep] once for such a folder.
 package safewrite
 
 import (
@@ -19,18 +20,20 @@ import (
 	"os"
 )
 
+func apply(e Edit) error { return Writer{skipsSweep: true}.Apply(e) }
+
 // Write writes b to the named file atomically. It does nothing if the file already contains b.
 func Write(name string, b []byte) error {
 	if hasContents(name, b) {
 		return nil
 	}
-	return Writer{}.Apply(Put(name, b))
+	return apply(Put(name, b))
 }
 
 // Create atomically replaces the named file with the data that the callback writes, and creates missing folders. Use
 // it instead of Write if the contents may not fit into memory.
 func Create(name string, write func(io.Writer) error) error {
-	return Writer{}.Apply(Edit{name: name, write: write, perm: 0o666})
+	return apply(Edit{name: name, write: write, perm: 0o666})
 }
 
 // WriteDerived is like Write, but doesn't wait for the disk, so a power failure can leave the file damaged. It is for a
@@ -42,12 +45,12 @@ func WriteDerived(name string, b []byte) error {
 	}
 	e := Put(name, b)
 	e.isDerived = true
-	return Writer{}.Apply(e)
+	return apply(e)
 }
 
 // CreateDerived is like Create, for the same files as WriteDerived.
 func CreateDerived(name string, write func(io.Writer) error) error {
-	return Writer{}.Apply(Edit{name: name, write: write, perm: 0o666, isDerived: true})
+	return apply(Edit{name: name, write: write, perm: 0o666, isDerived: true})
 }
 
 // WriteOnce is like Write, but leaves an existing file alone. It is meant for files that are named after the hash of

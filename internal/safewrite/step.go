@@ -4,7 +4,6 @@ package safewrite
 
 import (
 	"cmp"
-	"crypto/rand"
 	"errors"
 	"io"
 	"io/fs"
@@ -76,9 +75,6 @@ func (s *step) copyOld(w io.Writer) error {
 // writeTemp writes a temporary file that is ready to become the target. It returns the file's path even after a failure,
 // so that the file gets removed.
 func (s *step) writeTemp(write func(io.Writer) error) (string, error) {
-	// Use the closest folder that exists. If the missing ones were created now, a killed "grade init" would leave a
-	// folder that isn't empty.
-	dir := filepath.Dir(append(s.missing, s.target)[0])
 	perm := s.perm
 	if s.old != nil {
 		perm = s.old.Mode().Perm()
@@ -87,7 +83,7 @@ func (s *step) writeTemp(write func(io.Writer) error) (string, error) {
 	var f *os.File
 	err := s.w.do(func() (err error) {
 		// os.CreateTemp would ignore perm.
-		f, err = os.OpenFile(filepath.Join(dir, ".writing-"+rand.Text()), os.O_CREATE|os.O_EXCL|os.O_WRONLY, perm)
+		f, err = os.OpenFile(filepath.Join(s.tempDir(), tempName(os.Getpid())), os.O_CREATE|os.O_EXCL|os.O_WRONLY, perm)
 		return err
 	})
 	if err != nil {
@@ -106,6 +102,10 @@ func (s *step) writeTemp(write func(io.Writer) error) (string, error) {
 	}
 	return f.Name(), pathError(s.name, cmp.Or(err, f.Close()))
 }
+
+// tempDir returns the folder for the temporary files, which is the closest one that exists. If the missing ones were
+// created early, a killed "grade init" would leave a folder that isn't empty.
+func (s *step) tempDir() string { return filepath.Dir(append(s.missing, s.target)[0]) }
 
 // keepAccess gives f the owner and the permissions of the file that it replaces.
 func keepAccess(f *os.File, old fs.FileInfo) error {
@@ -166,7 +166,7 @@ func (s *step) undo() (err error) {
 func (s *step) removeTempFiles() {
 	for _, name := range []string{s.temp, s.backup} {
 		if name != "" {
-			remove(name) // a leftover is hidden and harmless
+			remove(name) // a later process sweeps a leftover
 		}
 	}
 }

@@ -15,6 +15,8 @@ type Writer struct {
 	// Fault injects faults for tests. If it is set, it is called before each operation that changes the disk. If it
 	// returns an error, that operation fails. The cleanup after a failure needs no space, and doesn't call Fault.
 	Fault func() error
+
+	skipsSweep bool
 }
 
 // do runs an operation that changes the disk.
@@ -27,7 +29,8 @@ func (w Writer) do(operation func() error) error {
 	return operation()
 }
 
-// Apply makes all edits, in their order. If it returns an error, the files and folders are as they were before.
+// Apply makes all edits, in their order. If it returns an error, the files and folders are as they were before. It
+// also removes the abandoned temporary files next to its own.
 func (w Writer) Apply(edits ...Edit) error {
 	var steps []*step
 	defer func() {
@@ -36,12 +39,17 @@ func (w Writer) Apply(edits ...Edit) error {
 		}
 	}()
 
+	isSwept := make(map[string]bool)
 	for i, e := range edits {
 		s := &step{Edit: e, w: w}
 		steps = append(steps, s)
 		// Nothing can fail after the last edit, so it is never undone, and needs no backup.
 		if err := s.prepare(i < len(edits)-1); err != nil {
 			return err
+		}
+		if dir := s.tempDir(); !w.skipsSweep && !isSwept[dir] {
+			isSwept[dir] = true
+			removeTempFiles(dir, isAbandoned)
 		}
 	}
 

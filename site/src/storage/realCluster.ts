@@ -96,11 +96,12 @@ export function withCluster(files: Files, cluster: RealCluster): Files | undefin
   }
 
   const replaced = Object.keys(program).filter((path) => path in files);
-  if (goFilesIn(files, '').length > 0 || !replaced.every(isStub)) return undefined;
+  const isOurs = (path: string): boolean => files[path] === program[path] || isStub(path);
+  if (![...goFilesIn(files, ''), ...replaced].every(isOurs)) return undefined;
 
   const result = { ...files, ...program };
   for (const [path, { head, section }] of Object.entries(cluster.readmes))
-    result[path] = (files[path] ?? head) + section;
+    if (!files[path]?.includes(section)) result[path] = (files[path] ?? head) + section;
   return result;
 }
 

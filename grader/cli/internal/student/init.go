@@ -93,8 +93,15 @@ go vet 不联网也不会报错。
 // init writes the lab's skeleton into dir. It never overwrites a student's work: the folder must be
 // empty, except for the hidden files of Git or an editor, or be one that extend can add to.
 func (c *Commands) init(dir string) error {
-	if err := c.checkEmpty(dir, c.initWords()); err != nil {
-		return c.extend(dir, err)
+	notEmpty := c.checkEmpty(dir, c.initWords())
+	if dir != "" {
+		safewrite.Sweep(dir)
+	}
+	if notEmpty != nil && !isHalfCreated(dir, cmp.Or(c.Lab, labs.Names[0])) {
+		return c.extend(dir, notEmpty)
+	}
+	if notEmpty != nil {
+		safewrite.Sweep(filepath.Join(dir, "..")) // the killed command began before dir existed
 	}
 
 	lab, err := c.OpenLab(c.Lab)
@@ -170,15 +177,6 @@ func (c *Commands) initWords() string {
 		return "grade init"
 	}
 	return "grade init --lab " + shell.Quote(c.Lab)
-}
-
-// addFiles creates all the files in dir, or none. It overwrites nothing.
-func (c *Commands) addFiles(dir string, files fs.FS) error {
-	edits, err := safewrite.AddFS(dir, files)
-	if err != nil {
-		return err
-	}
-	return c.disk.Apply(edits...)
 }
 
 // initJSON is the output of "grade init --json".

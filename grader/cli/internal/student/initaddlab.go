@@ -34,9 +34,13 @@ func (c *Commands) planLab(dir string, existing map[string]string) (*labAddition
 		return nil, err
 	}
 	a := &labAddition{lab: lab, isNew: !lab.Submission().Begun(nil, dir)}
+	skeleton, err := skeletonFiles(c.Lab)
+	if err != nil {
+		return nil, errNoSkeleton(err)
+	}
 
 	staying := maps.Clone(existing)
-	if pkg := lab.Packages[0]; a.isNew && slices.Contains(foldersOf(existing), pkg) {
+	if pkg := lab.Packages[0]; a.isNew && !isUntouched(pkg, existing, skeleton) {
 		a.moved, err = moveNamesake(dir, pkg, existing)
 		if err != nil {
 			return nil, err
@@ -44,10 +48,6 @@ func (c *Commands) planLab(dir string, existing map[string]string) (*labAddition
 		maps.DeleteFunc(staying, func(name, _ string) bool { return a.moved[name] != "" })
 	}
 
-	skeleton, err := skeletonFiles(c.Lab)
-	if err != nil {
-		return nil, errNoSkeleton(err)
-	}
 	a.files, err = missingFiles(skeleton, staying)
 	if err != nil {
 		return nil, errNoSkeleton(err)
@@ -118,17 +118,15 @@ func missingFiles(skeleton, folder map[string]string) (map[string]string, error)
 		return err == nil
 	}
 
-	folders := foldersOf(folder)
 	missing := maps.Clone(skeleton)
 	maps.DeleteFunc(missing, func(name, _ string) bool {
 		dir := path.Dir(name)
 		extendsRaftsPackage := isInRaft(dir) && !isInRaft(name) // such as tester/clnt.go
-		if dir == handoutDir || extendsRaftsPackage {
+		if dir == handoutDir || extendsRaftsPackage || isUntouched(dir, folder, skeleton) {
 			_, exists := folder[name]
 			return exists
 		}
-		// Learners rename and split their files, so any other package is added as a whole or not at all.
-		return slices.Contains(folders, dir)
+		return true // learners rename and split their files, so nothing is added to a package that they have changed
 	})
 	return missing, nil
 }

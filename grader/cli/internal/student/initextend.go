@@ -146,12 +146,14 @@ func (c *Commands) writeAdditions(dir string, existing, written, moved map[strin
 	// The copies come first, so that a crash in between loses no code.
 	var edits []safewrite.Edit
 	for _, name := range slices.Sorted(maps.Keys(moved)) {
-		edits = append(edits, safewrite.Add(onDisk(moved[name]), []byte(existing[name])))
+		if to, code := onDisk(moved[name]), []byte(existing[name]); !hasContents(to, code) {
+			edits = append(edits, safewrite.Add(to, code))
+		}
 		if _, isReplaced := written[name]; !isReplaced {
 			edits = append(edits, safewrite.Delete(onDisk(name)))
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(written)) {
+	for _, name := range inWritingOrder(written) {
 		edits = append(edits, safewrite.Update(onDisk(name), []byte(existing[name]), []byte(written[name])))
 	}
 	if err := c.disk.Apply(edits...); err != nil {

@@ -169,6 +169,46 @@ func TestAFailedWriteChangesNothing(t *testing.T) {
 	}
 }
 
+// A killed command has renamed some of its files, and undoes nothing. The next try must finish its work.
+func TestAKilledInitCanBeRepeated(t *testing.T) {
+	tier.Long(t)
+	for _, tc := range []struct {
+		line   string
+		folder steps.Files
+	}{
+		{"init --lab kv", atStep(9, "10")},
+		{"init --lab lock", atStep(9, "10")},
+		{"init --lab shardkv", atStep(9, "10")},
+		{"init", withoutProgram()},
+		{"init --lab kv new", nil},
+	} {
+		t.Run(tc.line, func(t *testing.T) {
+			// Before each operation on the disk, record the files that a kill would leave.
+			var killed []steps.Files
+			enterFolder(t, tc.folder)
+			mustSucceed(t, command(tc.line)(t, safewrite.Writer{Fault: func() error {
+				files := steps.Files(readFolder(t))
+				maps.DeleteFunc(files, func(name, _ string) bool { return strings.Contains(name, ".writing-") || name[len(name)-1] == '/' })
+				if killed == nil || !maps.Equal(files, killed[len(killed)-1]) {
+					killed = append(killed, files)
+				}
+				return nil
+			}}))
+			want := readFolder(t)
+
+			for i, files := range killed {
+				enterFolder(t, files)
+				if err := command(tc.line)(t, safewrite.Writer{}); err != nil {
+					t.Fatalf("after %d files: %v", i, err)
+				}
+				if diff := cmp.Diff(want, readFolder(t)); diff != "" {
+					t.Fatalf("after %d files (-whole +repeated):\n%s", i, diff)
+				}
+			}
+		})
+	}
+}
+
 // These commands compile a server, which fails its tests. Their files contain durations, so they differ in each try.
 func TestAFailedWriteKeepsAnEarlierOutput(t *testing.T) {
 	tier.Long(t)

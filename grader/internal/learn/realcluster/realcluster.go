@@ -51,14 +51,14 @@ var StubHashes = map[string][]uint32{
 // OutdatedHashes has the hashes of the program's files in earlier releases, where they differ from today's. For a
 // README, it has the hash of our section, after the "## " of its heading.
 var OutdatedHashes = map[string][]uint32{
-	"README.md":        {0x14eef5d9},
-	"README.zh.md":     {0x2d1c30ad},
-	"console.go":       {0x05c62295},
+	"README.md":        {0x14eef5d9, 0xd5ec86ab},
+	"README.zh.md":     {0x2d1c30ad, 0x9a678684},
+	"console.go":       {0x05c62295, 0xd6a3838f},
 	"labrpc/labrpc.go": {0x44c7d36f},
 	"lines.go":         {0xeda75e74},
 	"main.go":          {0x25af3c1b},
 	"processes.go":     {0xd88b064c},
-	"server.go":        {0xb68680eb},
+	"server.go":        {0xb68680eb, 0x7ec2d519},
 	"tester/disk.go":   {0x30e17d2c},
 }
 
@@ -125,7 +125,10 @@ func Additions(folder map[string]string) (map[string]string, error) {
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(folder)) {
-		_, isReplaced := additions[name]
+		ours, isReplaced := additions[name]
+		if isReplaced && folder[name] == ours {
+			continue // an interrupted command has written it
+		}
 		isInMainPackage := path.Dir(name) == "." && path.Ext(name) == ".go"
 		if (isReplaced || isInMainPackage) && !isStub(name, folder[name]) {
 			return nil, errInTheWay(name)
@@ -137,7 +140,9 @@ func Additions(folder map[string]string) (map[string]string, error) {
 		if !ok {
 			text = readme.Head
 		}
-		additions[name] = text + readme.Section
+		if !strings.Contains(text, readme.Section) {
+			additions[name] = text + readme.Section
+		}
 	}
 	return additions, nil
 }
@@ -155,10 +160,10 @@ func BlockedUpdate(folder map[string]string) error {
 	if !hasOutdatedFile(folder) || len(changed) == 0 {
 		return nil
 	}
-	return i18n.Errorf("the program for \"go run .\" is from an earlier release, which lacks the commands cut, heal "+
-		"and status. It stays as it is, because you have changed or added %s. "+
+	return i18n.Errorf("the program for \"go run .\" is from an earlier release. "+
+		"It stays as it is, because you have changed or added %s. "+
 		"To update it, move each such file out of the folder, and run grade init there",
-		"“go run .” 的程序来自旧版本，没有 cut、heal 和 status 命令。因为你修改或添加了 %s，它不会被替换。"+
+		"“go run .” 的程序来自旧版本。因为你修改或添加了 %s，它不会被替换。"+
 			"要更新它，请把这些文件移出文件夹，再在文件夹里运行 grade init", strings.Join(changed, ", "))
 }
 
