@@ -91,6 +91,23 @@ func TestDesignsSurviveKills(t *testing.T) {
 	}
 }
 
+func TestStatusShowsTheLogIfRaftTellsIt(t *testing.T) {
+	tier.Long(t)
+	files := solved(t, "raft", "correct")
+	files["raft/status.go"] = `package raft
+
+func (rf *Raft) LogStatus() (length, commitIndex int) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	return rf.lastIndex(), rf.commitIndex
+}`
+	term := startCluster(t, build(t, files, "."))
+	term.commit("one")
+	old := term.cutLeader()
+	term.enter("@%d old news", old)
+	term.awaitStatus(old, `^term \d+, log length 2, commit index 1, believes that it leads, is cut off$`)
+}
+
 func TestUnfinishedCodeNamesTheNextPart(t *testing.T) {
 	tier.Long(t)
 	correct := solved(t, "raft", "correct")

@@ -18,7 +18,7 @@ import (
 )
 
 const consoleHelp = `
-  status    shows what each server believes
+  status    shows what each server believes. To add its log, see README.md
   cut 1     cuts S1 off from the others, and "heal" connects it again
   @1 LINE   sends a line only to S1, even if it is cut off
   kill 1    kills S1, and "restart 1" starts it again

@@ -101,10 +101,21 @@ type Status struct {
 	Server, Term       int
 	Answered, IsLeader bool
 	Cut                []int
+
+	HasLog                 bool // the server's Raft is a logTeller
+	LogLength, CommitIndex int
+}
+
+// A logTeller is a Raft with an optional method, which adds its log to the status.
+type logTeller interface {
+	LogStatus() (length, commitIndex int)
 }
 
 func (s Status) String() string {
 	text := fmt.Sprintf("term %d", s.Term)
+	if s.HasLog {
+		text += fmt.Sprintf(", log length %d, commit index %d", s.LogLength, s.CommitIndex)
+	}
 	if s.IsLeader {
 		text += ", believes that it leads"
 	}
@@ -118,6 +129,10 @@ func (s Status) String() string {
 func (m *Monitor) Status(_ struct{}, reply *Status) {
 	*reply = Status{Server: m.me, Answered: true, Cut: *m.cut.Load()}
 	reply.Term, reply.IsLeader = m.rf.GetState()
+	if rf, ok := m.rf.(logTeller); ok {
+		reply.HasLog = true
+		reply.LogLength, reply.CommitIndex = rf.LogStatus()
+	}
 }
 
 // Cut is an RPC handler that replaces the list of the servers that are cut off.
