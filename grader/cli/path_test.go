@@ -118,7 +118,7 @@ func TestPrintedCommandsLeadFromAnEmptyFolderThroughAllLabs(t *testing.T) {
 
 		l.write(solutions[lab].files, solutions[lab].packages...)
 		output, _ = l.run(wholeLab+fewSeeds, 0)
-		_, next, _ = strings.Cut(output, "Next lab: ")
+		_, next, _ = strings.Cut(output, "Next (lab): ")
 		next, _, _ = strings.Cut(next, "\n")
 	}
 	if diff := cmp.Diff(labs.Path, visited); diff != "" {

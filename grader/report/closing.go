@@ -3,7 +3,7 @@ package report
 // This file writes the rows that close a report in a terminal:
 //
 //	Next: grade persistence/crash_points --seed 2
-//	FAILED  94.39 of 100 points, other failures above  5.1 s
+//	FAILED  94.39 of 100 points, lab raft, other failures above  5.1 s
 
 import (
 	"slices"
@@ -50,9 +50,15 @@ func (r *Report) writeClosing(c closing) {
 const durationWidth = 9
 
 func (r *Report) formatClosingVerdict(c closing, room int) []string {
+	if r.opts.Lab != "" {
+		c.additions = slices.Insert(c.additions, 0, r.tr("lab %s", "实验 %s", sanitize(r.opts.Lab)))
+	}
+
 	text := c.summary
 	switch more := r.join(c.additions); {
 	case more == "":
+	case text == "":
+		text = more
 	case strings.HasSuffix(text, ".") || strings.HasSuffix(text, "。"): // the summary is a whole sentence
 		text += r.localize(inParentheses(more))
 	default:

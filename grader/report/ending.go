@@ -8,7 +8,7 @@ package report
 //	  The vote isn't saved in time, or isn't restored (raft/election.go:41)
 //	  Hint 1  Save the term, the vote and the log after each change.
 //	Next: grade persistence/crash_points --seed 2
-//	FAILED  94.39 of 100 points, other failures above
+//	FAILED  94.39 of 100 points, lab raft, other failures above
 
 import (
 	"cmp"
@@ -46,6 +46,8 @@ type Ending struct {
 	Summary string
 	// Remark is a further row above the verdict. For example, it tells how the points have changed.
 	Remark string
+	// AfterPass has the commands with which the student goes on if no test has failed.
+	AfterPass []Suggestion
 	// HiddenTests is the number of tests that a course file hides, and that the points therefore don't cover.
 	HiddenTests int
 	// BuildError is a build error that none of the result's tests has, because a course file hides those tests.
@@ -141,9 +143,12 @@ func (r *Report) writeOverview(res *grader.Result) {
 	}
 }
 
-// closingFor returns a closing that has only the verdict of res.
+// closingFor returns a closing that has the verdict of res.
 func (r *Report) closingFor(res *grader.Result) closing {
 	c := closing{verdict: r.verdictOf(res), took: r.formatDuration(res)}
+	for _, s := range r.opts.Ending.AfterPass {
+		c.next = append(c.next, suggestion{s.Purpose, s.Command})
+	}
 	switch summary := r.opts.Ending.Summary; {
 	case summary != "":
 		c.summary = sanitize(summary)
@@ -236,7 +241,7 @@ func (r *Report) endWithWarning(res *grader.Result, p view.Problem, c closing) {
 		r.writeSentence(p.Advice.Detail, r.style.plain)
 	}
 	if p.Race != nil || !hasOneTest(res) { // grade race adds the stacks
-		c.next = []suggestion{{command: r.commandFor(p)}}
+		c.next = slices.Insert(c.next, 0, suggestion{forDetails, r.commandFor(p)})
 	}
 	r.writeRemark()
 	r.writeClosing(c)

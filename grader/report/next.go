@@ -21,6 +21,12 @@ type suggestion struct {
 	command string    // "" if there is none
 }
 
+// A Suggestion is a command that the caller offers. Its purpose is shown if the report has further commands.
+type Suggestion struct {
+	Purpose i18n.Text
+	Command string
+}
+
 // The purposes of commands.
 var (
 	forDetails  = i18n.New("details", "详情")

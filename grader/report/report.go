@@ -46,6 +46,8 @@ type Options struct {
 	// WithFlags, if not nil, completes a suggested command such as "grade race" with the arguments that select the
 	// student's lab and folder.
 	WithFlags func(command string) string
+	// Lab is the name of the tested lab, which a report with an Ending adds to its verdict. It may be "".
+	Lab string
 	// Ending, if not nil, orders the report for a terminal, which gets the first problem last.
 	Ending *Ending
 }

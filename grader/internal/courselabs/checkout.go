@@ -65,6 +65,9 @@ func (co *Checkout) Begun() *CheckoutLab {
 	return co.Enclosing
 }
 
+// IsAdded reports whether the folder contains the lab's starter code from "grade init".
+func (co *Checkout) IsAdded(l *CheckoutLab) bool { return slices.Contains(co.skeletonLabs, l) }
+
 // Raft returns the Raft lab.
 func (co *Checkout) Raft() *CheckoutLab { return co.Labs[0] }
 
@@ -76,7 +79,7 @@ func (l *CheckoutLab) Edition() *submission.Edition {
 
 // Has reports whether the checkout contains code for the lab l.
 func (co *Checkout) Has(l *CheckoutLab) bool {
-	return l == co.Enclosing || slices.Contains(co.skeletonLabs, l) || l.Edition() != nil
+	return l == co.Enclosing || co.IsAdded(l) || l.Edition() != nil
 }
 
 // Year returns the checkout's course year, or nil if the checkout is not from the MIT course.

@@ -15,6 +15,8 @@ type Contents struct {
 	Year string    `json:"year"` // such as "6.5840-2025"; "" for raftlab's own layout
 	Why  i18n.Text `json:"why"`  // how the year was detected
 	Labs []Lab     `json:"labs"` // in the order of the course
+	// LastBegun names the last lab that the student has begun in a checkout of the course, or is "".
+	LastBegun string `json:"lastBegun"`
 }
 
 // Lab is a lab whose code is in the checkout.
@@ -70,6 +72,10 @@ func List(checkout fs.FS, labs []*grader.Lab) (*Contents, error) {
 	}
 	slices.SortStableFunc(present, func(a, b *grader.Lab) int { return Compare(a, b, year) })
 	for _, lab := range present {
+		if IsCourseYear(year) && isBegun(checkout, lab.Name, editions[lab]) {
+			c.LastBegun = lab.Name
+		}
+
 		// The program only plans gradings, so it needs no servers.
 		program := grader.NewProgram(lab, *editions[lab], nil)
 		parts := listParts(lab, year)

@@ -37,6 +37,7 @@ interface Contents {
     parts: { name: string; titles: Text[]; tests: Test[] }[];
     tests: Test[];
   }[];
+  lastBegun: string;
 }
 
 interface Test {
@@ -328,8 +329,9 @@ export class CheckoutSession {
     const { part } = this.choice;
     if (!this.tests.some(({ name }) => name === this.test)) this.chooseTest('');
     if (this.lab && (part === '' || this.lab.parts.some(({ name }) => name === part))) return;
-    const first = this.contents.labs.find(({ parts }) => parts.length > 0) ?? this.contents.labs[0]!;
-    this.choose({ lab: first.name, part: first.parts[0]?.name ?? '' });
+    const { labs, lastBegun } = this.contents;
+    const lab = labs.find(({ name }) => name === lastBegun) ?? labs.find(({ parts }) => parts.length > 0) ?? labs[0]!;
+    this.choose({ lab: lab.name, part: lab.parts[0]?.name ?? '' });
   }
 
   private async grade(

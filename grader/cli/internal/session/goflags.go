@@ -49,8 +49,8 @@ var ignoredGoFlags = map[string]i18n.Text{
 	"timeout": i18n.New("-timeout is ignored, because time is simulated and each test has its own limit.",
 		"已忽略 -timeout：时间是模拟的，每项测试都有自己的时限。"),
 	"failfast": i18n.New("-failfast is ignored. Press Ctrl-C to stop early.", "已忽略 -failfast。要提前停止，请按 Ctrl-C。"),
-	"race": i18n.New("-race is ignored. A grading checks a few tests for data races anyway, and grade race checks all.",
-		"已忽略 -race：评分本来就会用少数几项测试检查数据竞争，grade race 则检查全部测试。"),
+	"race": i18n.New("-race is ignored. A grading checks a few tests for data races anyway, and grade watch checks all.",
+		"已忽略 -race：评分本来就会用少数几项测试检查数据竞争，grade watch 则检查全部测试。"),
 }
 
 // DropGoFlags removes the flags of "go test" that have no equivalent, with a note. Like go test, it accepts one dash or

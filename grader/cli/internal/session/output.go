@@ -29,9 +29,10 @@ func (c *Session) Report(w io.Writer, o report.Options) *report.Report {
 }
 
 // WithStyle returns a copy of the options o that is adapted to the output w. It sets the language, the width, the
-// colors, the character set, and the folder from which the report quotes code.
+// colors, the character set, the lab, and the folder from which the report quotes code.
 func (c *Session) WithStyle(w io.Writer, o report.Options) report.Options {
 	o.Lang = c.Lang
+	o.Lab = c.TestedLab
 	o.Width = TerminalWidth(w)
 	o.Color = c.usesColor(w)
 	o.ASCII = !supportsUnicode()

@@ -33,6 +33,7 @@ type Session struct {
 	printedNotes []string       // the texts that NoteOnce has printed
 	Code         *Code          // the student's folder, from which reports quote code; may be nil
 	CodeDir      string         // the path of Code; "" for the current folder or a temporary copy
+	TestedLab    string         // the name of the lab that the command has chosen, for its verdict
 	Private      []string       // the paths of the labs and course files that were opened, for submission.Source
 	tempDirs     []string
 	args         []string     // the command line

@@ -23,11 +23,12 @@ the same bytes.`,
 评分。代码和 Go 版本相同，模块就逐字节相同。`),
 		Args: c.Args(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			dir, lab, err := c.folderAndLab(args, edition)
+			dir, choice, err := c.folderAndLab(args, edition)
 			if err != nil {
 				return err
 			}
 
+			lab := choice.lab
 			if err := grader.Warm(cmd.Context(), build.Options{}); err != nil {
 				return session.NoVerdict(err)
 			}

@@ -5,6 +5,7 @@ package student
 // is any lab other than Raft, such as kvraft.
 
 import (
+	"cmp"
 	"go/parser"
 	"go/token"
 	"os"
@@ -160,9 +161,20 @@ func recognizeCode(lab submission.Lab, dir, editionFlag string) *submission.Edit
 	return e
 }
 
-// defaultLab returns the lab to grade if the command line names only the folder. It returns nil if the folder is one
-// of MIT's packages that belong to no lab, such as labrpc.
+// defaultLab returns the lab to grade if the command line names only the folder. That is the last lab in the folder that
+// the student has begun. Like folderLab, it may return nil.
 func (co *checkout) defaultLab() *courselabs.CheckoutLab {
+	l := co.folderLab()
+	if l != co.Raft() || co.Begun() != nil {
+		return l
+	}
+	return cmp.Or(co.LastBegun(), l)
+}
+
+// folderLab returns the lab that the folder stands for, however far the student has come. In the root of MIT's
+// repository, that is Raft. It has precedence for the names of parts and tests, so that a name keeps its meaning
+// throughout a course. It is nil if the folder is one of MIT's packages that belong to no lab, such as labrpc.
+func (co *checkout) folderLab() *courselabs.CheckoutLab {
 	if l := co.Begun(); l != nil {
 		return l
 	}

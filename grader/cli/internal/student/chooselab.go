@@ -42,6 +42,7 @@ type labChoice struct {
 //  2. A lab that is bundled with the code in the current folder.
 //  3. The requested parts and tests. Names such as 3A are interpreted for the checkout's course year.
 //  4. The folder, which also breaks a tie if several labs contain the requested tests.
+//  5. The last lab that the student has begun, if the folder has several.
 //
 // If the choice is ambiguous, the error lists the checkout's labs.
 func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, error) {
@@ -67,7 +68,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 		return nil, co.errWithLabs(noOldServer())
 	}
 
-	byFolder := c.Lab == "" && len(words) == 0 && run == ""
+	byFolder := c.Lab == "" && selectsNothing(words, run)
 	choice := &labChoice{name: c.Lab, args: args, byFolder: byFolder, checkout: co}
 
 	var chosen *courselabs.CheckoutLab
@@ -76,7 +77,8 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 		if err != nil {
 			return nil, err
 		}
-		if chosen != co.defaultLab() {
+		// A report suggests commands with a test's name and without, and both kinds must select this lab.
+		if chosen != co.folderLab() || chosen != co.defaultLab() {
 			choice.name = chosen.Name
 		}
 		if why := co.outdatedPart(append(slices.Clone(words), run)); !why.IsZero() && chosen == co.Raft() {
@@ -127,7 +129,7 @@ func (c *Commands) namesPart(args []string, i int, edition string) bool {
 		lab, err := c.OpenLab(name)
 		return err == nil && partNamed(lab, args[i]) != nil
 	}
-	l := co.defaultLab()
+	l := co.folderLab()
 	return l != nil && partNamed(l.Open(), args[i]) != nil
 }
 
@@ -143,24 +145,29 @@ func (c *Commands) announce(choice *labChoice) {
 }
 
 // folderAndLab returns the folder and the lab for a command that selects no tests, such as grade vet.
-func (c *Commands) folderAndLab(args []string, edition string) (dir string, lab *grader.Lab, err error) {
+func (c *Commands) folderAndLab(args []string, edition string) (dir string, choice *labChoice, err error) {
 	args, err = c.unpackArgs(args)
 	if err != nil {
 		return "", nil, err
 	}
-	choice, err := c.chooseLab(args, "", edition)
+	choice, err = c.chooseLab(args, "", edition)
 	if err != nil {
 		return "", nil, err
 	}
 	c.announce(choice)
 	dir = append(choice.args, ".")[0]
 	c.openCode(dir)
-	return dir, choice.lab, nil
+	c.TestedLab = choice.lab.Name
+	return dir, choice, nil
 }
 
 // labFor chooses the lab from the command line. The parameter `words` contains the arguments other than folders, and
 // `run` is the value of --run. The returned slice contains the words other than the lab's name.
 func (co *checkout) labFor(words []string, run string) (*courselabs.CheckoutLab, []string, error) {
+	if selectsNothing(words, run) && co.folderLab() != nil {
+		return co.defaultLab(), words, nil
+	}
+
 	var selectors []selector
 	for i, word := range words {
 		if l := co.labNamed(word); l != nil {
@@ -183,6 +190,11 @@ func (co *checkout) labFor(words []string, run string) (*courselabs.CheckoutLab,
 
 	l, err := co.labWith(selectors)
 	return l, words, err
+}
+
+// selectsNothing reports whether a command line names no lab, part or test. "grade test" means the same as "grade".
+func selectsNothing(words []string, run string) bool {
+	return run == "" && (len(words) == 0 || slices.Equal(words, []string{"test"}))
 }
 
 // outdatedPart looks for one of the names 2A to 2D in a checkout of 2025 or later, where lab 2 is the key/value server
@@ -210,8 +222,8 @@ func (co *checkout) outdatedPart(words []string) i18n.Text {
 // labNamed returns the lab that has the given name, package name or folder name, or nil. It prefers labs whose code is
 // in the checkout. For example, "lock" means the lab kvlock in a checkout of the MIT course.
 func (co *checkout) labNamed(word string) *courselabs.CheckoutLab {
-	// If the folder's default lab has a part with this name, the word means that part and not a lab.
-	if l := co.defaultLab(); l != nil && partNamed(l.Open(), word) != nil {
+	// If the folder's own lab has a part with this name, the word means that part and not a lab.
+	if l := co.folderLab(); l != nil && partNamed(l.Open(), word) != nil {
 		return nil
 	}
 
@@ -228,14 +240,14 @@ func (co *checkout) labNamed(word string) *courselabs.CheckoutLab {
 	return missing
 }
 
-// labWith returns the lab in which every selector matches a test. It prefers the folder's default lab.
+// labWith returns the lab in which every selector matches a test. It prefers the folder's own lab.
 func (co *checkout) labWith(selectors []selector) (*courselabs.CheckoutLab, error) {
 	var all []courselabs.Selector
 	for _, s := range selectors {
 		all = append(all, courselabs.Selector{Text: s.text, Spec: s.spec})
 	}
 
-	l, doubt := co.Choose(co.defaultLab(), all)
+	l, doubt := co.Choose(co.folderLab(), all)
 	switch {
 	case l != nil:
 		return l, nil

@@ -1,7 +1,7 @@
 package student
 
 import (
-	"bytes"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -54,8 +54,7 @@ func TestFolderDeterminesTheLab(t *testing.T) {
 		"../../../testdata/correct-kv/lock": {"lock", ""},
 		"../../../testdata/correct":         {"raft", ""},
 	} {
-		var said bytes.Buffer
-		c := &Commands{Session: &session.Session{Lang: "en", Stderr: &said}}
+		c := &Commands{Session: &session.Session{Lang: "en"}}
 		choice, err := c.chooseLab([]string{dir}, "", "")
 		if err != nil {
 			t.Fatal(err)
@@ -67,9 +66,34 @@ func TestFolderDeterminesTheLab(t *testing.T) {
 			t.Errorf("%s: suggested commands have --lab %s, although the folder selects that lab", dir, choice.name)
 		}
 
-		c.noteUngraded(choice)
-		if (want.afterPass == "" && said.Len() > 0) || !strings.Contains(said.String(), want.afterPass) {
-			t.Errorf("%s: want %q after a pass, got %q", dir, want.afterPass, &said)
+		said := c.otherLabsNote(choice)
+		if (want.afterPass == "" && said != "") || !strings.Contains(said, want.afterPass) {
+			t.Errorf("%s: want %q after a pass, got %q", dir, want.afterPass, said)
+		}
+	}
+}
+
+// A bare command tests the last lab that has been begun. A name keeps its meaning, and each suggested command its lab.
+func TestBareCommandTestsTheLastBegunLab(t *testing.T) {
+	t.Chdir(writeCheckout(t))
+	mustSucceed(t, os.WriteFile("kvraft1/rsm/mine.go", []byte("package rsm; func MakeRSM() { go read() }"), 0o666))
+
+	for args, want := range map[string]string{
+		"":          "grade --lab kvraft",
+		"test":      "grade --lab kvraft",
+		"4A":        "grade --lab kvraft",
+		"3A":        "grade --lab raft",
+		"election":  "grade --lab raft",
+		"raft1":     "grade raft1",
+		"lock":      "grade --lab kvlock",
+		"./kvraft1": "grade ./kvraft1",
+	} {
+		c := &Commands{Session: &session.Session{Lang: "en", Stderr: io.Discard}}
+		g := &grading{}
+		mustSucceed(t, c.readArgs(g, strings.Fields(args)))
+		g.langFlag = ""
+		if got := g.withFlags("grade"); got != want {
+			t.Errorf("grade %s suggests %q, want %q", args, got, want)
 		}
 	}
 }

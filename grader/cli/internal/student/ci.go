@@ -157,8 +157,8 @@ func (c *Commands) chooseCILab(dir string, course *batch.Course) (string, error)
 	}
 
 	// A template repository may have no code yet.
-	if co, err := openCheckout(dir, "", nil); err == nil && co.defaultLab() != nil {
-		return co.defaultLab().Name, nil
+	if co, err := openCheckout(dir, "", nil); err == nil && co.folderLab() != nil {
+		return co.folderLab().Name, nil
 	}
 	return labs.Names[0], nil
 }

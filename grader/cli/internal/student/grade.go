@@ -113,15 +113,13 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	}
 
 	whole := res
-	res, hidden, err := c.showResult(ctx, g, program, res, f.show, run)
+	res, err = c.showResult(ctx, g, program, res, f.show, run)
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(c.HumanOutput(), c.bundledLabLine(g))
 	if !f.show.HideSeeds {
 		c.showPrinted(res, g.checksLab || f.show.Verbose)
 	}
-	fmt.Fprint(c.HumanOutput(), c.hiddenTestsLine(hidden))
 
 	var unlisted error
 	if e := g.unlistedBuildError(whole); e != nil {
@@ -140,11 +138,6 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe tests pass, but the lab has a mistake, which is described above.\n",
 			"\n测试都通过了，但实验本身有错，见上面的说明。\n"))
 		return session.ExitWith(session.ExitFailed)
-	}
-	if res.Status == grader.Passed {
-		fmt.Fprint(c.Stdout, session.Fit(c.Stdout, c.evidenceLines(g, program, res)))
-		c.noteUngraded(g.choice)
-		fmt.Fprint(c.Stderr, c.nextLabLine(g, res))
 	}
 
 	c.noteEnvironment(program)

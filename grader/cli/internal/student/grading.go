@@ -83,6 +83,8 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		args = g.choice.args
 	}
 
+	c.TestedLab = g.lab.Name
+
 	g.spec.Seed = g.seed
 	g.spec.Seeds = g.seeds
 	tests, args := takeTests(g.lab, withoutWordTest(g.lab, args))
@@ -129,6 +131,9 @@ func (g *grading) sourceIn(dir string) submission.Source {
 
 // openCode lets reports quote the code in dir, and print paths that lead there.
 func (c *Commands) openCode(dir string) {
+	if c.Code != nil {
+		c.Code.Close()
+	}
 	c.Code = session.OpenCode(dir)
 	if c.archive == nil && dir != "." {
 		c.CodeDir = dir

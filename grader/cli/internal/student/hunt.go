@@ -120,7 +120,7 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	}
 	if len(g.spec.Parts) > 0 {
 		return i18n.Errorf("a hunt runs random scenarios instead of tests. To repeat the tests: %s",
-			"hunt 运行的是随机场景，而不是测试。要重复运行这些测试：%s", g.withFlags("grade "+shell.Quote(g.spec.Parts[0])+" --seeds 20"))
+			"hunt 运行的是随机场景，而不是测试。要重复运行这些测试：%s", g.withFlags(watchCommand+" "+shell.Quote(g.spec.Parts[0])))
 	}
 
 	out := c.HumanOutput()

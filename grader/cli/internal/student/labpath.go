@@ -55,28 +55,26 @@ func folderSuffix(lab *grader.Lab, dir string) string {
 	return " " + shell.Quote(folderArg(lab, dir))
 }
 
-// nextLabLine returns a line that names the next lab if res is a full score, and otherwise "". It is always "" for the
-// students of a course, whose instructor decides what comes next.
-func (c *Commands) nextLabLine(g *grading, res *grader.Result) string {
-	if c.JSON || g.choice == nil || g.choice.bundled || g.course != nil || !isBuiltinLab(c.Lab) {
-		return ""
-	}
-	if res.Status != grader.Passed || g.spec.Match != nil || len(g.spec.Parts) > 0 {
-		return ""
+// nextLab returns the command that begins the lab after the one that has just passed, or reports that this was the last
+// lab. Both results are zero for a part of a lab, and for the students of a course, whose instructor decides what comes
+// next.
+func (c *Commands) nextLab(g *grading) (command string, isLast bool) {
+	if g.choice.bundled || g.course != nil || !isBuiltinLab(c.Lab) || g.spec.Match != nil || len(g.spec.Parts) > 0 {
+		return "", false
 	}
 	if n, _ := g.currentExercise(); n > 0 {
-		return "" // the finale adds the next lab to this folder, and shows its own command
+		return "", false // the finale adds the next lab to this folder, and shows its own command
 	}
 	co := g.choice.checkout
 	if !slices.Contains(labs.Path, g.lab.Name) || co.Year() != nil {
-		return ""
+		return "", false
 	}
 
 	next := labAfter(g.lab.Name)
 	if next == "" {
-		return c.Tr("\n  You have finished the last lab.\n", "\n  你已经完成了最后一个实验。\n")
+		return "", true
 	}
-	return c.Tr("\n  Next lab: %s\n", "\n  下一个实验：%s\n", c.beginCommand(co, next))
+	return c.beginCommand(co, next), false
 }
 
 // beginCommand returns the command with which a learner begins a lab, after an earlier one in the checkout.

@@ -68,16 +68,16 @@ func TestAFullScoreNamesTheNextLab(t *testing.T) {
 	mustSucceed(t, os.RemoveAll("own/raftapi"))
 
 	for _, test := range []struct{ lab, args, want string }{
-		{"", "first", "Next lab: grade init --lab kv first"},
-		{"", "first/raft", "Next lab: grade init --lab kv first"},
-		{"", "second", "Next lab: grade init --lab lock second"},
-		{"", "third", "Next lab: grade init --lab shardkv third"},
-		{"", "all", "You have finished the last lab."},
-		{"", "all/rsm", "You have finished the last lab."},
-		{"raft", "second", "Next lab: grade --lab kv second"},
-		{"", "all/kv", "Next lab: grade --lab lock all"},
-		{"kv", "both", "Next lab: grade init --lab lock both"},
-		{"", "own", "Next lab: grade init --lab kv mykv"},
+		{"", "first", "grade init --lab kv first"},
+		{"", "first/raft", "grade init --lab kv first"},
+		{"", "second", "grade init --lab lock second"},
+		{"", "third", "grade init --lab shardkv third"},
+		{"", "all", "the last lab"},
+		{"", "all/rsm", "the last lab"},
+		{"raft", "second", "grade --lab kv second"},
+		{"", "all/kv", "grade --lab lock all"},
+		{"kv", "both", "grade init --lab lock both"},
+		{"", "own", "grade init --lab kv mykv"},
 		{"", "mit", ""},
 		{"kvsrv", "all", ""},
 		{"", "election first", ""},
@@ -88,11 +88,15 @@ func TestAFullScoreNamesTheNextLab(t *testing.T) {
 		if err := c.readArgs(g, strings.Fields(test.args)); err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.TrimSpace(c.nextLabLine(g, &grader.Result{Status: grader.Passed})); got != test.want {
+		got, isLast := c.nextLab(g)
+		if isLast {
+			got = "the last lab"
+		}
+		if got != test.want {
 			t.Errorf("%+v: got %q", test, got)
 		}
-		if got := c.nextLabLine(g, &grader.Result{Status: grader.Failed}); got != "" {
-			t.Errorf("%+v: got %q after a failure", test, got)
+		if e := c.endingOf(g, nil, &grader.Result{Status: grader.Failed}, 0, gradeCommand); e.notes != "" || e.next != nil {
+			t.Errorf("%+v: got %+v after a failure", test, e)
 		}
 	}
 }

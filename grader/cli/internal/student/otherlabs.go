@@ -76,21 +76,22 @@ func (co *checkout) errWithLabs(why i18n.Text) error {
 		return i18n.Errorf("%v", "%v", why)
 	}
 
-	table := co.labTable(nil)
+	table := co.labTable(co.Has)
 	switch why {
 	case noMapReduce():
 	case noOldServer():
-		table = co.labTable(co.labNamed(oldServerPackage))
+		old := co.labNamed(oldServerPackage)
+		table = co.labTable(func(l *courselabs.CheckoutLab) bool { return l != old && co.Has(l) })
 	default:
 		table = i18n.Sprintf("%v\n%v", "%v\n%v", table, noMapReduce())
 	}
 	return i18n.Errorf("%v\n\nThe labs in this checkout of %s:%v", "%v\n\n这份 %s 代码中的实验：%v", why, year.Name, table)
 }
 
-// labTable formats a table of the checkout's labs. The argument is a lab to leave out, or nil. Each row starts with a
-// line break and shows the command that grades the lab, the title, and MIT's names for the parts.
-func (co *checkout) labTable(except *courselabs.CheckoutLab) i18n.Text {
-	present := slices.DeleteFunc(slices.Clone(co.Labs), func(l *courselabs.CheckoutLab) bool { return l == except || !co.Has(l) })
+// labTable formats a table of the labs for which isListed returns true. Each row starts with a line break, and
+// shows the command that grades the lab, the title, and MIT's names for the parts.
+func (co *checkout) labTable(isListed func(*courselabs.CheckoutLab) bool) i18n.Text {
+	present := slices.DeleteFunc(slices.Clone(co.Labs), func(l *courselabs.CheckoutLab) bool { return !isListed(l) })
 	slices.SortStableFunc(present, func(a, b *courselabs.CheckoutLab) int { return courselabs.Compare(a.Open(), b.Open(), co.Year()) })
 
 	width := 0
@@ -122,28 +123,31 @@ func (co *checkout) command(l *courselabs.CheckoutLab) string {
 	return command
 }
 
-// noteUngraded lists the labs in the folder that were not graded. It is called after all tests pass, so that the
-// student doesn't assume that the other labs passed too.
-func (c *Commands) noteUngraded(choice *labChoice) {
-	if choice == nil || !choice.byFolder || c.JSON {
-		return
+// otherLabsNote lists the labs in the folder that were not graded, or returns "". It follows a pass, so that the student
+// doesn't assume that the other labs have passed too.
+func (c *Commands) otherLabsNote(choice *labChoice) string {
+	co := choice.checkout
+	switch {
+	case !choice.byFolder:
+		return ""
+	case co.Enclosing != nil:
+		return c.nestedLabsNote(co)
+	case len(co.parents) > 0:
+		return ""
 	}
 
-	co := choice.checkout
-	if co.Enclosing != nil {
-		c.noteNestedLabs(co)
-		return
+	// In a learner's folder, a package such as shardkv's kvsrv is no lab of its own.
+	table := co.labTable(func(l *courselabs.CheckoutLab) bool {
+		return l.Name != choice.lab.Name && (co.IsAdded(l) || (co.Year() != nil && co.Has(l)))
+	})
+	if table.IsZero() {
+		return ""
 	}
-	if co.Year() == nil || len(co.parents) > 0 {
-		return
-	}
-	if table := co.labTable(co.defaultLab()); !table.IsZero() {
-		c.Note("\nThe other labs in this checkout were not graded:%v\n", "\n这份代码中的其他实验没有评分：%v\n", table)
-	}
+	return c.Tr("\nThe other labs in this folder were not graded:%v\n", "\n这个文件夹中的其他实验没有评分：%v\n", table)
 }
 
-// noteNestedLabs lists the subfolders that belong to another lab, such as MIT's kvsrv1/lock.
-func (c *Commands) noteNestedLabs(co *checkout) {
+// nestedLabsNote lists the subfolders that belong to another lab, such as MIT's kvsrv1/lock.
+func (c *Commands) nestedLabsNote(co *checkout) (note string) {
 	entries, _ := os.ReadDir(co.dir) // the folder was just graded, so it is readable
 	for _, e := range entries {
 		below := filepath.Join(co.dir, e.Name())
@@ -155,7 +159,8 @@ func (c *Commands) noteNestedLabs(co *checkout) {
 		if !strings.ContainsRune(below, filepath.Separator) {
 			below = "." + string(filepath.Separator) + below // without ./, it could be taken for a part's name
 		}
-		c.Note("\n%s belongs to another lab. To grade it: grade %s\n", "\n%s 属于另一个实验。要评它：grade %s\n",
+		note += c.Tr("\n%s belongs to another lab. To grade it: grade %s\n", "\n%s 属于另一个实验。要评它：grade %s\n",
 			below, shell.Quote(below)+co.langFlag)
 	}
+	return note
 }

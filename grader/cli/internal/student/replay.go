@@ -208,7 +208,7 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 	}
 	p.logOptions = g.logOptions(f.show)
 	if !p.savedServer {
-		p.searchCommand = g.withFlags("grade --seeds 20")
+		p.searchCommand = g.withFlags(watchCommand)
 		if seed, ok := r.HuntSeed(); ok { // the tests may never show a bug that took a hunt to find
 			p.searchCommand = g.withFlags(fmt.Sprint("grade hunt --seed ", seed))
 		}

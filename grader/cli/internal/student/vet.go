@@ -75,10 +75,11 @@ exit code is 1 if a check finds anything. Errors that only stop go test don't co
 }
 
 func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
-	dir, lab, err := c.folderAndLab(args, "")
+	dir, choice, err := c.folderAndLab(args, "")
 	if err != nil {
 		return err
 	}
+	lab := choice.lab
 	src := submission.Source{Dir: dir, Lab: lab.Submission(), OnReference: grader.Raft(raft).IsReference()}
 	src.Confine, src.Private = c.archive.isWhole(dir), c.Private
 	tree, found, err := explain.Vet(ctx, &src, build.Options{})
@@ -102,12 +103,13 @@ func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
 			return err
 		}
 	case len(found) == 0 && len(goTestProblems) == 0:
-		g := &grading{lab: lab, labName: c.Lab, langFlag: c.LangFlag(), archive: c.archive}
+		g := &grading{lab: lab, labName: choice.name, langFlag: c.LangFlag(), archive: c.archive}
 		g.raft = raft
 		if dir != "." {
 			g.dir = dir
 		}
-		c.Print("Nothing found. Run %s to test the code.\n", "没有发现问题。请用 %s 测试代码。\n", g.withFlags("grade"))
+		c.Print("Nothing found in the lab %s. Run %s to test the code.\n", "实验 %s 中没有发现问题。请用 %s 测试代码。\n",
+			session.Printable(lab.Name), g.withFlags("grade"))
 	default:
 		dir = c.archive.userPath(dir)
 		c.printGoTestProblems(c.Stdout, dir, goTestProblems)

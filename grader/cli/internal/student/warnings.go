@@ -6,6 +6,7 @@ package student
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"runtime"
 	"slices"
 	"sync"
@@ -91,11 +92,11 @@ func (g *grading) enforcesAdvice() bool {
 	return g.course != nil && len(g.course.Tests.EnforceAdvice) > 0
 }
 
-// showResult finds the warnings and prints the report. It returns the result as the student may see it, and the number
-// of tests that the course file hides. Its error sets the exit code.
+// showResult finds the warnings and prints the report. It returns the result as the student may see it. Its error
+// sets the exit code.
 func (c *Commands) showResult(
 	ctx context.Context, g *grading, p *grader.Program, res *grader.Result, o report.Options, run *report.LiveProgress,
-) (shown *grader.Result, hidden int, err error) {
+) (shown *grader.Result, err error) {
 	later := g.defersWarnings(res, o.Verbose)
 	shown, _ = g.visibleResult(res)
 	if t := report.FixFirst(shown); later && t != nil && !c.JSON && session.IsTerminal(c.Stderr) {
@@ -106,20 +107,24 @@ func (c *Commands) showResult(
 	err = g.findWarnings(ctx, p, res, run)
 	run.Stop()
 	if err != nil && !later {
-		return nil, 0, c.endWithoutVerdict(run, err)
+		return nil, c.endWithoutVerdict(run, err)
 	}
 
 	// A student who interrupts the search still gets the report of the failures.
-	shown, hidden = g.visibleResult(res)
-	end := report.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab}
+	shown, hidden := g.visibleResult(res)
+	e := c.endingOf(g, p, shown, hidden, gradeCommand)
+	end := report.Ending{
+		AfterPass: e.next, HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab,
+	}
 	if total := g.total(res); total != nil {
 		end.Remark = c.totalLine(total)
 	}
 	c.FinalReport(o, end).Result(withElapsed(shown, time.Since(c.Started)))
+	fmt.Fprint(c.HumanOutput(), session.Fit(c.Stdout, e.notes))
 	if err != nil {
-		return nil, 0, session.NoVerdict(err)
+		return nil, session.NoVerdict(err)
 	}
-	return shown, hidden, nil
+	return shown, nil
 }
 
 // withElapsed returns a copy of res for a report that states how long the student waited. The result's own total omits

@@ -103,7 +103,7 @@ func (c *Commands) watch(cmd *cobra.Command, selected *selectFlags, args []strin
 
 	ctx, quit := untilTerminated(cmd.Context())
 	defer quit()
-	s := &watchSession{c: c, g: g, f: f, stdout: c.Stdout}
+	s := &watchSession{c: c, g: g, f: f, stdout: c.Stdout, folder: currentFolder()}
 	defer s.close()
 	exercises, err := s.chooseSubject(exerciseHintLevel(cmd, f), !until && !c.JSON)
 	if err != nil {
@@ -119,8 +119,13 @@ func (c *Commands) watch(cmd *cobra.Command, selected *selectFlags, args []strin
 	}
 
 	w := &watcher{
-		// Advancing to the next part or exercise triggers a grading, just as a changed file does.
-		fingerprint:  func() uint64 { return files.fingerprint() + s.advances.Load() },
+		fingerprint: func() uint64 {
+			if s.folder.follow() != nil {
+				return 0
+			}
+			// Advancing to the next part or exercise triggers a grading, just as a changed file does.
+			return files.fingerprint() + s.advances.Load()
+		},
 		pollInterval: 200 * time.Millisecond,
 		grade:        s.grade,
 		retryFind:    s.retryFind,
@@ -180,6 +185,10 @@ func (w *watcher) run(ctx context.Context) error {
 			continue
 		case ctx.Err() != nil:
 			return session.ExitWith(session.ExitInterrupted)
+		case err != nil && w.fingerprint() != seen:
+			// The folder vanished during the build, before the next poll could cancel it.
+			w.notify(eventChanged, 0)
+			continue
 		case err != nil:
 			return err
 		}
@@ -257,7 +266,10 @@ func (w *watcher) gradeRound(
 func (w *watcher) searchUntilChange(ctx context.Context, seen uint64) bool {
 	untilChange, stop := context.WithCancel(ctx)
 	var search sync.WaitGroup
-	search.Go(func() { w.search(untilChange) })
+	search.Go(func() {
+		w.search(untilChange)
+		idle(untilChange)
+	})
 	defer search.Wait()
 	defer stop()
 

@@ -9,7 +9,6 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/internal/learn/steps"
 	"github.com/raftlab/raftlab/grader/report"
@@ -79,7 +78,7 @@ func TestAChangedProgramOfAnEarlierReleaseIsPointedOut(t *testing.T) {
 
 func TestOnlyTheFinaleNamesTheLabAfterTheExercises(t *testing.T) {
 	c, g := finishedFolder(t)
-	if got := c.nextLabLine(g, &grader.Result{Status: grader.Passed}); got != "" {
-		t.Errorf("got %q, want no line", got)
+	if got, _ := c.nextLab(g); got != "" {
+		t.Errorf("got %q, want no command", got)
 	}
 }

@@ -3,17 +3,15 @@ package student
 import (
 	"bytes"
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/screen"
+	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/view"
 	"github.com/raftlab/raftlab/grader/internal/progress"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/lab/script"
-	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // A labWatch grades and displays a lab's tests for grade watch. It implements watchSubject for all folders except
@@ -130,6 +128,12 @@ func (s *labWatch) formatReport(order reportOrder) string {
 		end.Remark = s.c.goneText()
 	}
 
+	var notes string
+	if s.hasWholeResult() {
+		e := s.c.endingOf(s.g, s.last.program, s.last.res, s.last.hidden, watchCommand)
+		notes, end.AfterPass = session.Fit(s.stdout, e.notes), e.next
+	}
+
 	o, failed := s.options(), s.last.testToFix()
 	if s.showsDetails && failed == nil {
 		o.Verbose = true // without a failure, the details are the list of all tests
@@ -165,7 +169,7 @@ func (s *labWatch) formatReport(order reportOrder) string {
 		}
 		r.Result(withElapsed(s.last.res, s.last.elapsed))
 		if !showsRetry {
-			s.writeNotes(&b)
+			b.WriteString(notes)
 		}
 	case s.last.res == nil && s.finds.isGone: // the tests are still running
 		r.Text("", end.Remark)
@@ -177,17 +181,6 @@ func (s *labWatch) formatReport(order reportOrder) string {
 // from a retry of the failed tests.
 func (s *labWatch) hasWholeResult() bool {
 	return s.last.res != nil && (!s.last.retried || s.last.res.Status == grader.NotGraded)
-}
-
-// writeNotes writes the notes about a bundled lab and hidden tests, and suggests the next part or lab.
-func (s *labWatch) writeNotes(b *strings.Builder) {
-	b.WriteString(s.c.bundledLabLine(s.g))
-	b.WriteString(s.c.hiddenTestsLine(s.last.hidden))
-	b.WriteString(s.c.evidenceLines(s.g, s.last.program, s.last.res))
-	if next := s.nextPart(); next != "" {
-		b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+shell.Quote(next))))
-	}
-	b.WriteString(s.c.nextLabLine(s.g, s.last.res))
 }
 
 func (s *labWatch) environmentNote() string {
@@ -247,22 +240,17 @@ func (s *labWatch) headline() string {
 		word, passed, all, res.Points, res.Max)
 }
 
-// nextPart returns the name of the lab part that follows the graded parts. It returns "" if the graded parts didn't
-// pass, or if no part follows. It skips parts that don't exist in the student's year of the MIT course.
+// withLab adds the lab's name to the top row of the screen.
+func (s *labWatch) withLab(headline string) string {
+	return s.c.Tr("%s  lab: %s", "%s  实验：%s", headline, session.Printable(s.g.lab.Name))
+}
+
+// nextPart returns the part that the key n selects, or "".
 func (s *labWatch) nextPart() string {
-	res := s.last.res
-	parts := s.g.lab.Parts
-	if res == nil || len(res.Parts) == 0 || res.Status != grader.Passed || s.last.retried || s.g.spec.Match != nil {
+	if !s.last.hasPassed() {
 		return ""
 	}
-
-	done := slices.IndexFunc(parts, func(p *script.Part) bool { return p.Name == res.Parts[len(res.Parts)-1].Name })
-	for _, p := range parts[done+1:] {
-		if _, err := s.last.program.Runs(grader.Spec{Parts: []string{p.Name}}); err == nil || report.CauseOf(err) == report.Build {
-			return p.Name
-		}
-	}
-	return ""
+	return s.g.nextPart(s.last.program, s.last.res)
 }
 
 // hasHint reports whether the last failure has a hint that isn't shown yet.
@@ -278,7 +266,8 @@ func (s *labWatch) page() screen.Page {
 	if s.firstCause != nil {
 		var b bytes.Buffer
 		report.New(&b, s.options()).FirstCause(s.firstCause)
-		return screen.Page{Head: s.c.Tr("FAILED", "未通过"), Body: b.String(), Keys: s.c.Tr("q quit", "q 退出")}
+		head := s.withLab(s.c.Tr("FAILED", "未通过"))
+		return screen.Page{Head: head, Body: b.String(), Keys: s.c.Tr("q quit", "q 退出")}
 	}
 
 	c := s.c
@@ -297,7 +286,7 @@ func (s *labWatch) page() screen.Page {
 	add(true, c.Tr("q quit", "q 退出"))
 
 	return screen.Page{
-		Head: s.headline(),
+		Head: s.withLab(s.headline()),
 		Body: s.text(),
 		Keys: strings.Join(keys, "   "),
 		More: c.Tr("Space more", "空格 更多"),

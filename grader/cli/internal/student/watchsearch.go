@@ -109,7 +109,7 @@ func (s *watchSession) waitForKeyC(ctx context.Context) bool {
 	s.finds.resume = press
 	s.mu.Unlock()
 
-	<-pressed.Done()
+	idle(pressed)
 	return ctx.Err() == nil
 }
 

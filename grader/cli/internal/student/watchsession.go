@@ -29,7 +29,8 @@ type watchSession struct {
 	c              *Commands
 	stdout, stderr io.Writer      // the original streams, saved while the output goes to the full-screen display
 	screen         *screen.Screen // nil without a terminal
-	advances       atomic.Uint64  // how often the student moved to another part or exercise
+	folder         workingFolder
+	advances       atomic.Uint64 // how often the student moved to another part or exercise
 
 	// cancelLog stops the key l from preparing a log, for which it holds mu. It is nil until the key is first pressed.
 	cancelLog atomic.Pointer[context.CancelFunc]
@@ -168,9 +169,11 @@ func (s *watchSession) redraw(at screen.ScrollTarget) {
 // grade implements watcher.grade: it grades once and displays the result. For an error that the student can fix, such
 // as a compile error, it displays the error and returns nil, nil, so that watching continues.
 func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.Result, error) {
+	errNoFolder := s.folder.follow()
 	s.mu.Lock()
 	c := s.c
 	g := *s.g
+	c.openCode(g.source.Dir) // the folder may have been replaced
 	g.spec.Match = cmp.Or(only, g.spec.Match)
 	run := c.Report(s.stdout, report.Options{}).Start(c.Stderr, s.screen != nil || session.IsTerminal(c.Stderr))
 	run.FitTo(session.TerminalHeight(c.Stderr))
@@ -182,7 +185,10 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	s.mu.Unlock()
 
 	begin := time.Now()
-	r := grade(ctx, o)
+	r := watchResult{err: errNoFolder}
+	if r.err == nil {
+		r = grade(ctx, o)
+	}
 	if r.err != nil && r.program != nil {
 		r.program.Close()
 		r = watchResult{err: r.err}

@@ -50,6 +50,9 @@ func (g *Grading) Report(o report.Options) string {
 		return "grade " + wording.RunArguments(t.Part+"/"+t.Name, seed)
 	}
 
+	if g.Result != nil {
+		o.Lab = g.Result.Lab
+	}
 	var out strings.Builder
 	o.Ending = &report.Ending{Out: &out, Command: "grade"}
 	r := report.New(&out, o)
