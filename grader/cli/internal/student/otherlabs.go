@@ -136,7 +136,7 @@ func (c *Commands) otherLabsNote(choice *labChoice) string {
 		return ""
 	}
 
-	// In a learner's folder, a package such as shardkv's kvsrv is no lab of its own.
+	// In a learner's folder, the package kvsrv only serves shardkv, and isn't listed.
 	table := co.labTable(func(l *courselabs.CheckoutLab) bool {
 		return l.Name != choice.lab.Name && (co.IsAdded(l) || (co.Year() != nil && co.Has(l)))
 	})
