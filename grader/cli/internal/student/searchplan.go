@@ -213,11 +213,28 @@ func roundDown(n int) int {
 // searchedTests returns the tests of the visible result res that a search repeats. It leaves out the tests that can't
 // fail, because the course file gives them full marks.
 func (g *grading) searchedTests(res *grader.Result) (tests []*grader.TestResult) {
+	// Applying a course file takes milliseconds, so ask it about all tests at once.
+	allFailed := &grader.Result{Status: grader.Failed}
 	for _, part := range res.Parts {
-		for i, t := range part.Tests {
-			t.Status, t.Failure = grader.Failed, new(grader.Failure)
-			if len(t.Runs) > 0 && g.countsAsFailure(&t) {
-				tests = append(tests, &part.Tests[i])
+		part.Tests = slices.Clone(part.Tests)
+		for i := range part.Tests {
+			part.Tests[i].Status, part.Tests[i].Failure = grader.Failed, new(grader.Failure)
+		}
+		allFailed.Parts = append(allFailed.Parts, part)
+	}
+	allFailed, _ = g.visibleResult(allFailed)
+
+	canFail := map[string]bool{}
+	for _, part := range allFailed.Parts {
+		for _, t := range part.Tests {
+			canFail[testName(&t)] = t.Status == grader.Failed
+		}
+	}
+
+	for _, part := range res.Parts {
+		for i := range part.Tests {
+			if t := &part.Tests[i]; len(t.Runs) > 0 && canFail[testName(t)] {
+				tests = append(tests, t)
 			}
 		}
 	}
