@@ -178,7 +178,7 @@ func TestWatchGoesOnToNextPart(t *testing.T) {
 	t.Parallel()
 	term := startInTerminal(t, "watch", "--seeds", "1", "election", "../testdata/correct")
 	term.awaitGrading("n next part: agreement")
-	term.await("Searching. Tried: static checks, data races") // the key interrupts the search
+	term.await("Searching for rare bugs: ") // the key interrupts the search
 	term.press("n", "Changed at")
 	term.awaitGrading("n next part: persistence")
 	term.press("\x03", "Next: grade watch persistence") // Ctrl-C
