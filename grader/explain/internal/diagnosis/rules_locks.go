@@ -192,6 +192,22 @@ func isLockWrapper(code *exectrace.Code, function *ast.FuncDecl) bool {
 	return strings.Contains(strings.ToLower(function.Name.Name), "lock") || !slices.ContainsFunc(code.Statements, doesMore)
 }
 
+// isCalledWithLock reports whether the function with the statement `lock` only takes back its caller's lock, which it has
+// released around an RPC or in Cond.Wait. Such a function is right to return with the lock held.
+func isCalledWithLock(code *exectrace.Code, lock *statement) bool {
+	for _, s := range code.Statements {
+		if s.Function != lock.Function || is[*ast.DeferStmt](s) {
+			continue
+		}
+		for _, call := range s.Calls {
+			if name := strings.ToLower(exectrace.Callee(call)); strings.HasSuffix(name, "lock") {
+				return strings.HasSuffix(name, "unlock")
+			}
+		}
+	}
+	return lock.Call("Wait") != nil
+}
+
 // placePendingCall returns the call of an RPC that a goroutine has sent after the last statement that the trace lists
 // for it.
 func (r *replay) placePendingCall(last int) *place.Place {
@@ -225,7 +241,7 @@ func (r *replay) findDeferredUnlock(lockedAt, last int) int {
 // of the function's last statement if it ended without one, or -1.
 func (r *replay) findReturnWithLock(lockedAt, last int) int {
 	lock := r.Statement(lockedAt)
-	if isLockWrapper(r.Code, lock.Function) {
+	if isLockWrapper(r.Code, lock.Function) || isCalledWithLock(r.Code, lock) {
 		return -1
 	}
 
