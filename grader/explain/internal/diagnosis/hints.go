@@ -105,8 +105,8 @@ var (
 		"The service needs each index once and in order, and goes on after a snapshot's last index.",
 		"服务需要按顺序收到每个索引，且只收到一次；收到快照后，从快照的最后一个索引之后继续。")
 	hintAppliedCount = i18n.New(
-		"lastApplied counts what the service has got. It never decreases, and skips entries only if the service gets "+
-			"a snapshot that covers them (Figure 2, §7).",
+		"lastApplied is the last index that the service has received. It never decreases, and skips entries only if the "+
+			"service receives a snapshot that covers them (Figure 2, §7).",
 		"lastApplied 记录服务已经收到的进度。它不能减小；只有服务收到了包含某些条目的快照，它才能跳过这些条目（图 2、§7）。")
 	hintAppliedAfterRestart = i18n.New(
 		"After a restart, the service has only its snapshot. So lastApplied starts at the snapshot's last index, or "+
