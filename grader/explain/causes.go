@@ -43,6 +43,17 @@ func findCauses(res *grader.Result, isService bool, search func(*grader.Result) 
 		}
 	}
 
+	// Only a trace shows who holds a lock, and the failures before a deadlock may have used up the budget.
+	rows := view.Groups(res)
+	if i := slices.IndexFunc(rows, func(row []*grader.TestResult) bool {
+		return unexamined[row[0].Failure] && isUnexplainedDeadlock(row[0].Failure)
+	}); i >= 0 {
+		delete(unexamined, rows[i][0].Failure)
+		if err := search(Alone(rows[i][0])); err != nil {
+			return err
+		}
+	}
+
 	for i := range maxSearchesAlone {
 		shown = view.FixFirst(res)
 		if i == 0 && !unexamined[shown.Failure] && !isService && lacksLead(shown.Failure) {

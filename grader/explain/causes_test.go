@@ -77,3 +77,26 @@ func TestALaterPanicDoesNotTakeTheFirstSearch(t *testing.T) {
 		t.Errorf("searched %v, error %v", searched, err)
 	}
 }
+
+func TestADeadlockInALaterRowGetsItsOwnSearch(t *testing.T) {
+	failed := func(name string, kind check.Kind, broken check.Property) grader.TestResult {
+		f := &grader.Failure{Violation: grader.Violation{Kind: kind, Property: string(broken)}}
+		return grader.TestResult{Name: name, Status: grader.Failed, Failure: f}
+	}
+	res := &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{
+		failed("first", check.Safety, check.StaleRead),
+		failed("stuck", check.Fault, check.NoDeadlock), failed("stuck_too", check.Fault, check.NoDeadlock),
+	}}}}
+
+	// The first test of each search uses up the budget.
+	var searched []string
+	err := findCauses(res, true, func(tests *grader.Result) error {
+		first := tests.Parts[0].Tests[0]
+		searched = append(searched, first.Name)
+		first.Failure.Cause = &grader.Cause{Kind: "wrong", What: i18n.Verbatim("It errs.")}
+		return nil
+	})
+	if err != nil || strings.Join(searched, " ") != "first stuck" {
+		t.Errorf("searched %v, error %v", searched, err)
+	}
+}

@@ -54,7 +54,7 @@ type Options struct {
 	// Saved reproduces the failure if the result comes from a saved file or from "grade hunt". Otherwise it is nil.
 	Saved *grader.Reproducer
 	// Batch is set when a whole class is graded. The option Variables then respects the resource limits of batch
-	// grading, and Causes also covers the waived failures, which a course file can make count.
+	// grading, and Causes also covers the waived failures, which a course file can make count, and further deadlocks.
 	Batch *Batch
 	// Work holds the options, such as the number of workers, for the extra runs.
 	Work grader.Options

@@ -19,6 +19,8 @@ func isService(p *grader.Program) bool { return p.Lab().Service.Model != "" }
 
 func isDeadlock(f *grader.Failure) bool { return f.Property == string(check.NoDeadlock) }
 
+func isUnexplainedDeadlock(f *grader.Failure) bool { return isDeadlock(f) && f.Cause == nil }
+
 // needsRaftTrace reports whether tracing the student's Raft statement by statement can help to explain why t failed.
 func needsRaftTrace(p *grader.Program, t *grader.TestResult) bool {
 	test, f := traceableTest(p, t), t.Failure

@@ -199,7 +199,7 @@ func (s *search) examine(ctx context.Context, all []*examination, advised []advi
 	}
 	s.traceServicePanics(ctx, panics)
 
-	// All traces share one budget. Advice comes last, and gets only what the failures left over.
+	// Advice comes last, and most of it gets only the budget that the failures left over.
 	for _, a := range advised {
 		s.examineAdvice(ctx, a)
 	}

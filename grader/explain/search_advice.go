@@ -59,13 +59,13 @@ func (a advisedRun) hasCause() bool {
 
 // advisedRuns chooses the passing runs to repeat in order to find the source lines behind their remarks. It returns
 // the shortest run for each kind of forbidden action or harmless violation, followed by one run of each test that
-// wastes messages. It omits runs whose causes are already known.
+// wastes messages or has a slow Start. It omits runs whose causes are already known.
 func advisedRuns(p *grader.Program, passed []*grader.TestResult) []advisedRun {
 	if isService(p) || !findsCauses(p.Lab()) {
 		return nil
 	}
 
-	var steps, waste []advisedRun
+	var steps, waste, slowStarts []advisedRun
 	position := map[string]int{} // index in steps, by kind of advice
 	keepShortest := func(kind string, a advisedRun) {
 		if k, ok := position[kind]; !ok {
@@ -90,14 +90,21 @@ func advisedRuns(p *grader.Program, passed []*grader.TestResult) []advisedRun {
 				keepShortest(string(step.Rule), advisedRun{test: test, run: &t.Runs[i], step: &step})
 			}
 			for k, v := range run.Harmless {
-				if diagnosis.Explains(v.Property, false) {
-					keepShortest(string(v.Property), advisedRun{test: test, run: &t.Runs[i], violation: &run.Harmless[k]})
+				a := advisedRun{test: test, run: &t.Runs[i], violation: &run.Harmless[k]}
+				switch {
+				case a.isSlowStart():
+					// If a course enforces advice, each such test fails with its first such run.
+					if !slices.ContainsFunc(slowStarts, func(earlier advisedRun) bool { return earlier.test == test }) {
+						slowStarts = append(slowStarts, a)
+					}
+				case diagnosis.Explains(v.Property, false):
+					keepShortest(string(v.Property), a)
 				}
 			}
 		}
 	}
 
-	return slices.DeleteFunc(append(steps, waste...), advisedRun.hasCause)
+	return slices.DeleteFunc(slices.Concat(steps, waste, slowStarts), advisedRun.hasCause)
 }
 
 func wastesMessages(run grader.RunResult) bool {
@@ -109,6 +116,9 @@ func wastesMessages(run grader.RunResult) bool {
 // examineAdvice traces a passing run, and stores the source lines behind its advice in the run's result.
 func (s *search) examineAdvice(ctx context.Context, a advisedRun) {
 	limit := min(causesCost-s.tracer.Cost(), floodCost)
+	if a.isSlowStart() {
+		limit = floodCost // few tests stop reading applyCh, and their remark has no line without a trace
+	}
 	if limit < tracer.SampleCost {
 		return
 	}

@@ -1,6 +1,7 @@
 package explain
 
-// This file finds the source lines of latent mistakes, which a batch's feedback needs even if the report omits them.
+// This file finds the source lines of latent mistakes and deadlocks, which a batch's feedback needs even if the report
+// omits them.
 
 import (
 	"context"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/internal/tracer"
+	"github.com/raftlab/raftlab/grader/explain/view"
 )
 
 // latentCost limits the work of FindLatentCauses, in the unit of causesCost. It keeps the search far from a batch's limit
@@ -16,9 +18,13 @@ const latentCost = 20 * causesCost
 
 // FindLatentCauses adds causes to the failures for latent mistakes that [FindCauses] left without source lines,
 // including those in [TestResult.Waived]. A course file decides which of these tests loses its points, so call it for a
-// result that is stored before the course file is known. It returns an error only if ctx is done.
+// result that is stored before the course file is known. The rest of its budget goes to deadlocks, which have no cause
+// without a trace. It returns an error only if ctx is done.
 func FindLatentCauses(ctx context.Context, p *grader.Program, res *grader.Result) error {
-	tests := slices.DeleteFunc(latentFailures(res), func(t *grader.TestResult) bool {
+	deadlocks := slices.DeleteFunc(view.FailingTests(res), func(t *grader.TestResult) bool {
+		return t.Mistake != "" || !isUnexplainedDeadlock(t.Failure)
+	})
+	tests := slices.DeleteFunc(append(latentFailures(res), deadlocks...), func(t *grader.TestResult) bool {
 		return !needsRaftTrace(p, t) || (t.Failure.Cause != nil && len(t.Failure.Cause.Lines) > 0)
 	})
 	if len(tests) == 0 || len(p.Sources()) == 0 {
