@@ -59,7 +59,7 @@ func ChooseCause(earlier *grader.Cause, found Findings) *Cause {
 		found.Unwritten,
 		// A clerk's result that its replies don't support is wrong, whatever else happened.
 		found.Evident,
-		// A crash or a deadlock ended the run at this very code.
+		// A crash ended the run at this very code.
 		found.InStack,
 		// A field that labgob drops makes correct code break Raft's rules, so it comes before those.
 		found.Unexported,
