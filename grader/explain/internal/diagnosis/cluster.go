@@ -146,6 +146,17 @@ func (r *replay) isUnelected(s *server, term int64) bool {
 	return 2*countVoters(s.possibleVoters[term], s) <= r.Servers && !hiddenVotes
 }
 
+// hasTwoLeaders reports whether two servers have led the given term, and each may have had the votes for it.
+func (r *replay) hasTwoLeaders(term int64) bool {
+	n := 0
+	for _, s := range r.servers {
+		if (s.claimedTerms[term] || s.actedTerms[term]) && !r.isUnelected(s, term) {
+			n++
+		}
+	}
+	return n > 1
+}
+
 // votedTwice reports whether s voted for two different candidates in the given term.
 func (s *server) votedTwice(term int64) bool {
 	return slices.ContainsFunc(s.votes[term], func(c *call) bool { return c.From != s.votes[term][0].From })

@@ -39,8 +39,8 @@ func (r *replay) isLinked(f *finding, symptom Symptom) bool {
 		return !r.Full && slices.ContainsFunc(r.servers, func(s *server) bool {
 			return (s.id == symptom.Server || symptom.Server < 0) && r.affectsElection(f, s.ledTerm)
 		})
-	case f.rule.needsSecondLeader:
-		return false
+	case f.rule.needsSecondLeader && (check.KindOf(broken) != check.Safety || !r.hasTwoLeaders(f.term)):
+		return false // a run can go on with two leaders, until they disagree about an entry
 	case broken == check.ApplyOrder:
 		// Another server can disturb the order only by sending a wrong snapshot.
 		return f.server == symptom.Server || symptom.Server < 0 || f.rule == wrongSnapshot

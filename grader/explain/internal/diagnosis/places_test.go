@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/exectrace"
 	"github.com/raftlab/raftlab/internal/roles"
@@ -70,6 +71,101 @@ func TestAVoteForAnOldLogNamesAWrongSnapshotTerm(t *testing.T) {
 	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), voteForOldLog)
 	if want := "stored-snapshot-term(0)"; !strings.Contains(strings.Join(said, ""), want) {
 		t.Errorf("got %q, want %q", said, want)
+	}
+}
+
+func TestASecondLeaderIsNoMistakeOfStart(t *testing.T) {
+	s := afterElection(func(s *script) {
+		s.start(0, 0)
+		s.setAndSave(2, votesFor(-1, 1))
+		s.elect(1, 2, 1)
+		s.start(1, 0)
+		s.violate()
+	})
+	got := Find(s.Trace(), scriptRoles(), nil, Symptom{check.StartContract, 1})
+	if got == nil || got.Rule != voteForgotten.name || got.Kind != grader.CauseWrong || got.also != nil {
+		t.Errorf("got %+v, want only the forgotten vote", got)
+	}
+	if said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), startResult); said != nil {
+		t.Errorf("got %q, want nothing about Start", said)
+	}
+}
+
+// These are lines of the script's source.
+const setsMatch, setsCommit, setsVote, grantsVote = 6, 7, 8, 9
+
+func TestAnEarlyCommitIsMarkedWhereTheCountWentWrong(t *testing.T) {
+	for match, want := range map[int64]int{0: setsCommit, 1: setsMatch} {
+		s := afterElection(func(s *script) {
+			s.start(0, 0)
+			s.Execute(0, "raft.go", setsMatch)
+			s.set(0, func(v *variables) { v.match[2] = match })
+			s.Execute(0, "raft.go", setsCommit)
+			s.commit(0, 1)
+			s.apply(0, 1, commandAt(1, 1))
+			s.violate()
+		})
+		known := scriptRoles()
+		known.Match = "" // wrong values keep the variable from being confirmed
+		for _, rule := range []*rule{leaderCommit, uncommitted} {
+			if got := markedLine(t, s, known, rule); got != want {
+				t.Errorf("%s with matchIndex %d: got line %d, want %d", rule.name, match, got, want)
+			}
+		}
+	}
+}
+
+func TestAResetIsNoUnsavedVote(t *testing.T) {
+	for vote, want := range map[int]int{1: setsVote, -1: grantsVote} {
+		s := afterElection(func(s *script) {
+			q := s.send(1, 2, s.becomeCandidate(1, 2))
+			s.deliver(q)
+			s.Execute(2, "raft.go", setsVote)
+			s.set(2, votesFor(vote, 2))
+			s.Execute(2, "raft.go", grantsVote, grantsVote+1)
+			s.reply(q, answer{2, true})
+		})
+		if got := markedLine(t, s, scriptRoles(), voteUnsaved); got != want {
+			t.Errorf("with votedFor %d: got line %d, want %d", vote, got, want)
+		}
+	}
+}
+
+// markedLine returns the line that the first finding of a rule marks, or 0.
+func markedLine(t *testing.T, s *script, known *roles.Roles, only *rule) int {
+	t.Helper()
+	r := newReplay(s.Trace(), known, nil, []*rule{only})
+	r.play()
+	if len(r.findings) == 0 {
+		t.Fatalf("the rule %s reports nothing", only.name)
+	}
+	if p := r.causeOf(r.findings[0], grader.CauseWrong, nil).Place; p != nil {
+		return p.Line
+	}
+	return 0
+}
+
+func TestAFollowerMayRefuseWhatTheLeaderHasCompacted(t *testing.T) {
+	for leaderBase, want := range map[int64]string{0: "refuses-inside-snapshot", 2: "repeats-refused-request"} {
+		s := afterElection(func(s *script) {
+			s.agree()
+			s.compact(2, 1)
+			s.start(0, 0)
+			s.replicate(0, 1)
+			s.commit(0, 2)
+			s.compact(0, leaderBase)
+			for range 2 * manyRepeats {
+				s.call(0, 2, appendArgs{Term: 1}, nil, false)
+			}
+		})
+		r := newReplay(s.Trace(), scriptRoles(), nil, []*rule{sameRequest})
+		r.play()
+		if len(r.findings) != 1 {
+			t.Fatalf("got %d findings, want 1", len(r.findings))
+		}
+		if f := r.findings[0]; f.ownID != want || (f.place == nil) != (leaderBase == 2) {
+			t.Errorf("with a snapshot up to %d: got %s (marked: %v), want %s", leaderBase, f.ownID, f.place != nil, want)
+		}
 	}
 }
 

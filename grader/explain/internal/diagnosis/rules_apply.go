@@ -69,6 +69,8 @@ var startResult = &rule{
 				"On server %d, Start returns term %d, but %s is %d.",
 				"在服务器 %d 上，Start 返回了任期 %d，但 %s 是 %d。", c.Term, nameOf(r.Term), r.Number(s.id, r.Term, r.now),
 			).marking(r.markStartResult(c)).isHarmless = func() bool { return returned < r.End }
+		case located && comparable && r.Term != "", r.hasTwoLeaders(c.Term):
+			// A correct Start fails the check too if the log or the election has gone wrong.
 		case r.ViolatedAfter(r.now):
 			r.report(s, r.now, r.blameStartResult(c), "start-returns",
 				"Server %d accepts a command, and Start returns index %d and term %d.",
@@ -98,10 +100,11 @@ var uncommitted = &rule{
 	name: "uncommitted", topics: committing, hint: hintCommit,
 	title: titleUncommitted,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
-		r.report(s, r.now, r.blameEarlyApply(s, m.index, r.blameWrite(s, r.Named.Commit, allElements)),
+		f := r.report(s, r.now, r.blameEarlyApply(s, m.index, r.blameWrite(s, r.Named.Commit, allElements)),
 			"applies-uncommitted",
 			"Server %d applies entry %d before any leader may commit it.", "服务器 %d 应用了条目 %d，而此时还没有领导者可以提交它。", m.index,
 		).marking(r.markEarlyApply(s, m.index))
+		r.traceToMatchIndex(f, s, m.index)
 	},
 }
 

@@ -15,6 +15,8 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/explain/internal/place"
+	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/i18n/sentence"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
@@ -253,6 +255,7 @@ var leaderCommit = &rule{
 			// A correct leader commits whatever its matchIndex allows.
 			match := r.Version(s.id, r.Match, s.at)
 			f.canFollow = r.Match == "" || r.hasMajority(s, func(peer *server) bool { return match.Element(peer.id) >= i })
+			r.traceToMatchIndex(f, s, i)
 		case atRisk && !ownConfirmed && !r.unreadable:
 			r.report(s, at, wrote, "commits-old-term",
 				"Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
@@ -348,15 +351,34 @@ var appliedEarly = &rule{
 			return
 		}
 
-		leader := r.leadershipOf(s, s.term)
-		lines := r.blameWrite(s, r.Named.Commit, allElements)
-		marks := r.markEarlyApply(s, w.index)
-		for peer := range r.Servers {
-			counted := peer != s.id && w.index <= r.Version(s.id, r.Named.Match, r.now).Element(peer)
-			if leader != nil && counted && leader.confirmed[peer] < w.index {
-				lines, marks = r.blameWrite(s, r.Named.Match, peer), r.markChange(s, r.Named.Match, peer)
-			}
-		}
-		r.reportSentence(s, r.now, r.blameEarlyApply(s, w.index, lines), w.Sentence).marking(marks).upTo(w.index)
+		lines := r.blameEarlyApply(s, w.index, r.blameWrite(s, r.Named.Commit, allElements))
+		f := r.reportSentence(s, r.now, lines, w.Sentence).marking(r.markEarlyApply(s, w.index)).upTo(w.index)
+		r.traceToMatchIndex(f, s, w.index)
 	},
+}
+
+// traceToMatchIndex completes a finding about a leader s that has just committed or applied entry i too early. A correct
+// leader commits whatever its matchIndex allows. So if that counts a follower which has not confirmed the entry, the
+// place is the statement that last assigned the follower's element.
+func (r *replay) traceToMatchIndex(f *finding, s *server, i int64) {
+	leader, v, at := r.leadershipOf(s, s.term), r.Named.Match, r.now
+	match := r.Version(s.id, v, at)
+	isCounted := func(peer *server) bool { return match.Element(peer.id) >= i }
+	skipsCommit := r.Named.Commit != "" && r.Number(s.id, r.Named.Commit, at) < i
+	if leader == nil || r.unreadable || skipsCommit || !r.hasMajority(s, isCounted) {
+		return
+	}
+
+	peer := slices.IndexFunc(r.servers, func(p *server) bool { return p != s && isCounted(p) && leader.confirmed[p.id] < i })
+	if peer < 0 {
+		return
+	}
+	commits := f.lines
+	f.lines = func() []Line { return append(r.showWrite(r.findWrite(s.id, v, peer, at)), commits()...) }
+	f.hint = hintMatchIndex
+	f.marking(func() *place.Place {
+		return r.placeChange(s.id, v, peer, at).Noting(i18n.Sprintf(
+			"it becomes %d for server %d, which has not confirmed entry %d",
+			"服务器 %[2]d 的值变成 %[1]d，但对方没有确认过条目 %[3]d", match.Element(peer), peer, i))
+	})
 }

@@ -82,7 +82,8 @@ var sameRequest = &rule{
 		}
 
 		// Going further back can't help if the follower has compacted the previous entry.
-		if base := r.stateAt(c.To, c.Arrived).log.Base; c.isAppend() && c.namesEntry() && 0 < base && c.index() < base {
+		base, needsSnapshot := r.stateAt(c.To, c.Arrived).log.Base, r.beginsInOwnSnapshot(c)
+		if c.isAppend() && c.namesEntry() && 0 < base && c.index() < base && !needsSnapshot {
 			lines := func() []Line { return append(r.showAction(r.findAnswer(c)), r.blameNextIndex(c)()...) }
 			f := r.report(follower, c.Answered, lines, "refuses-inside-snapshot",
 				"Server %d keeps refusing server %d's %s with %s %d, an index that its own snapshot already covers.",
@@ -103,6 +104,9 @@ var sameRequest = &rule{
 		if c.request.Kind == schema.Snapshot { // the leader has nothing earlier to send
 			f.lines = func() []Line { return append(r.showAction(r.findAnswer(c)), r.blameNextIndex(c)()...) }
 			f.hint = hintRefusedSnapshot
+		} else if needsSnapshot { // the follower is not at fault, and the code that sends the snapshot may be missing
+			f.lines = func() []Line { return r.showRequestField(c, c.request.Index.Name()) }
+			f.marking(nil).withLink(s.id, c.To)
 		} else if c.index() <= 0 { // the leader can't back up any further
 			f.lines = func() []Line { return r.showAction(r.findAnswer(c), r.findRequest(c)) }
 			f.hint = hintMatch
@@ -120,6 +124,13 @@ var sameRequest = &rule{
 			f.marking(r.markSameNextIndex(c))
 		}
 	},
+}
+
+// beginsInOwnSnapshot reports whether c is an AppendEntries whose previous entry its sender has already compacted. A
+// correct leader sends the snapshot instead.
+func (r *replay) beginsInOwnSnapshot(c *call) bool {
+	base := r.stateAt(c.From, c.Sent).log.Base
+	return c.isAppend() && c.namesEntry() && 0 < base && c.index() < base
 }
 
 // sentAgain detects a leader that resends entries that the follower already acknowledged.

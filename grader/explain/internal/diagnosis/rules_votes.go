@@ -178,6 +178,11 @@ var voteUnsaved = &rule{
 		unsaved := func() *place.Place {
 			return cmp.Or(r.placeRecentChange(s.id, r.Named.Vote, at), r.placeVote(s, w.call))
 		}
+		if r.Number(s.id, r.Named.Vote, at) != int64(w.call.From) {
+			// The variable doesn't hold this vote, so its last change may be the reset for a new term.
+			lines = func() []Line { return r.showAction(r.findAnswer(w.call)) }
+			unsaved = r.markAcceptance(w.call)
+		}
 		r.reportSentence(s, at, lines, w.Sentence).marking(unsaved).inTerm(w.call.term()).isHarmless = func() bool {
 			return !s.crashesBeforeSave(at) || !s.votedTwice(w.call.term())
 		}

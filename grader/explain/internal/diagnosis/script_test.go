@@ -78,7 +78,14 @@ func newScriptFrom(initial variables) *script {
 	const source = `package raft
 		func Make() {}
 		func Start() {}
-		func Snapshot() { term = rf.log[index].Term }`
+		func Snapshot() { term = rf.log[index].Term }
+		func (rf *Raft) handle() {
+			rf.matchIndex[peer] = index
+			rf.commitIndex = index
+			rf.votedFor = candidate
+			reply.Success = true
+			return
+		}`
 	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte(source)}})
 	s := &script{Recorder: exectrace.NewRecorder(code, 3, sim.Never, 1_000_000)}
 	for n := range 3 {
