@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/internal/exectrace"
+	"github.com/raftlab/raftlab/internal/sim"
 )
 
 // Infer is also covered by the tests of package diagnosis, which infer all roles from handwritten execution traces.
@@ -36,5 +37,29 @@ func TestOneRunConfirmsNoRole(t *testing.T) {
 	}
 	if agree([]sample{a, b, {value: 1}}, 90, holds) {
 		t.Error("too many other values: agree = true, want false, because a role needs most of the samples")
+	}
+}
+
+func TestALogWithUnusedElementsIsNotRead(t *testing.T) {
+	for _, c := range []struct {
+		initial, later []int64
+		want           bool
+	}{
+		{[]int64{0}, []int64{0, 7}, true},
+		{[]int64{0, 0, 0, 0}, []int64{0, 7, 0, 0}, false},
+	} {
+		var sent []entrySample
+		for range 2 {
+			recorder := exectrace.NewRecorder(exectrace.Parse(nil), 1, sim.Never, 1000)
+			for _, values := range [][]int64{c.initial, c.later} {
+				recorder.Write(0, map[variable][]int64{"log[].Term": values, "log[].Command": values})
+			}
+			trace := recorder.Trace()
+			sent = append(sent, entrySample{sample{Trace: trace, at: len(trace.Marks) - 1, value: 1}, 7})
+		}
+		layout := inferLayout(variables{"log[].Command", "log[].Term"}, sent, "Term")
+		if got := layout.Read(sent[0].Trace, 0, sent[0].at, false).Known; got != c.want {
+			t.Errorf("a log that begins as %v: Known = %v, want %v", c.initial, got, c.want)
+		}
 	}
 }

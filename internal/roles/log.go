@@ -120,6 +120,9 @@ func firstIndexes(commands variable, sent []entrySample) (firsts []sample) {
 func fitOffsets(l Layout, firsts []sample) (Layout, bool) {
 	f := firsts[0]
 	initial := f.Versions(f.server, l.commands, f.at)[0]
+	if len(initial.Value) > 1 {
+		return l, false // the slice has unused elements, so its length doesn't tell where the log ends
+	}
 	l.placeholder = len(initial.Value) > 0
 	l.offsets = map[bool]int64{}
 	if h := f.Versions(f.server, l.Base, f.at); len(h) > 0 {

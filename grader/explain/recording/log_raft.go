@@ -141,9 +141,9 @@ func describeLog(name string, before, after exectrace.Version) i18n.Text {
 	if !after.IsKnown() {
 		return i18n.Text{}
 	}
-	length := i18n.Verbatim(fmt.Sprintf("len(%s)=%d", name, len(after.Value)))
+	subject := i18n.Verbatim(fmt.Sprintf("len(%s)=%d", name, len(after.Value)))
 	if !before.IsKnown() {
-		return length
+		return subject
 	}
 
 	old, now := before.Value, after.Value
@@ -151,9 +151,14 @@ func describeLog(name string, before, after exectrace.Version) i18n.Text {
 	for kept < min(len(old), len(now)) && old[kept] == now[kept] {
 		kept++
 	}
-	// A snapshot removes entries from the front, and many programs put a placeholder in their place.
-	if len(now) > 0 && len(now) < len(old) && slices.Equal(now[1:], old[len(old)-len(now)+1:]) {
+	switch {
+	case len(now) > 0 && len(now) < len(old) && slices.Equal(now[1:], old[len(old)-len(now)+1:]):
+		// A snapshot removes entries from the front, and many programs put a placeholder in their place.
 		kept = len(now)
+	case len(now) > 1 && len(now) == len(old) && old[len(old)-1] == 0:
+		// The list was allocated in advance. Its length says nothing, so name the elements that change.
+		old, now = withoutUnused(old, kept), withoutUnused(now, kept)
+		subject = i18n.Verbatim(fmt.Sprintf("%s[%d:%d]", name, kept, max(len(old), len(now))))
 	}
 
 	var parts []i18n.Text
@@ -168,5 +173,13 @@ func describeLog(name string, before, after exectrace.Version) i18n.Text {
 			parts = append(parts, i18n.Sprintf("+%d of terms %d-%d", "+%d 条，任期 %d-%d", len(added), low, high))
 		}
 	}
-	return length.Add(i18n.Sprintf(" (%v)", "（%v）", i18n.Join(parts, wording.Comma)))
+	return subject.Add(i18n.Sprintf(" (%v)", "（%v）", i18n.Join(parts, wording.Comma)))
+}
+
+// withoutUnused cuts the elements of term 0 from the end of a list, but leaves at least `keep` elements.
+func withoutUnused(terms []int64, keep int) []int64 {
+	for len(terms) > keep && terms[len(terms)-1] == 0 {
+		terms = terms[:len(terms)-1]
+	}
+	return terms
 }

@@ -25,6 +25,8 @@ func TestDescribeLog(t *testing.T) {
 		{[]int64{0, 1, 2, 2}, []int64{0, 1, 3}, "len(log)=3 (-2, +1 of term 3)"},
 		{[]int64{0, 1, 2, 2, 3}, []int64{0, 2, 3}, "len(log)=3 (-2)"}, // a snapshot leaves a placeholder
 		{[]int64{0, 1}, nil, "len(log)=0 (-2)"},
+		{[]int64{0, 0, 0, 0}, []int64{0, 1, 0, 0}, "log[1:2] (+1 of term 1)"}, // allocated in advance
+		{[]int64{1, 1, 1, 0}, []int64{1, 2, 0, 0}, "log[1:3] (-2, +1 of term 2)"},
 	} {
 		got := describeLog("log", exectrace.Version{Value: c.before}, exectrace.Version{Value: c.after}).En
 		if got != c.want {
