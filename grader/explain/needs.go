@@ -43,7 +43,11 @@ func needsServiceTrace(p *grader.Program, t *grader.TestResult) bool {
 		return false
 	}
 	broken := diagnosis.ExplainedProperty(t.Failure)
-	return diagnosis.ExplainsService(broken) || broken == check.LogSize || broken == check.ShardAssignment
+	if broken == check.LogSize {
+		// A trace shows why a service keeps too much. Without a maxraftstate, the failure is that it has a snapshot at all.
+		return traceableTest(p, t).Config.MaxRaftState > 0
+	}
+	return diagnosis.ExplainsService(broken) || broken == check.ShardAssignment
 }
 
 // canTraceService reports whether t is the failed test of a service, with a run that is worth repeating.

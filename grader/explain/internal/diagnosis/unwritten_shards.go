@@ -139,7 +139,7 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 
 	// The clerk's methods are written, but the controller may never call one of them.
 	phase := installRPC
-	if r.violates(check.LogSize) && r.sawPart(timeline.Compaction) {
+	if r.violates(check.LogSize) && r.Snapshots && r.sawPart(timeline.Compaction) {
 		phase = deleteRPC
 	}
 	method := r.group.Of("Clerk").Where(func(d *decl) bool { return phase.MatchString(d.Name) })
