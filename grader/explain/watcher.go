@@ -253,8 +253,8 @@ func (w *watcher) describeRun(f *grader.Failure, s *grader.Simulation) (notes []
 	if f.Kind == check.Liveness {
 		for _, stack := range s.Busy {
 			notes = append(notes, diagnosis.Note{Text: i18n.Sprintf(
-				"The loop at %s runs again and again without waiting.",
-				"%s 处的循环反复运行，从不等待。", w.program.FirstStudentLine(stack))})
+				"The loop at %s runs again and again without a pause.",
+				"%s 处的循环反复运行，从不停歇。", w.program.FirstStudentLine(stack))})
 		}
 	}
 	notes = append(notes, diagnosis.Note{Text: s.DecodeError, IsKey: true})

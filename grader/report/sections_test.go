@@ -43,3 +43,17 @@ func TestShowsVariablesPredictsTheReport(t *testing.T) {
 		}
 	}
 }
+
+func TestOfSeveralBusyLoopsNoneIsBlamed(t *testing.T) {
+	for want, loops := range map[string][]string{
+		"Busy loop: a.go:1. It runs":                 {"a.go:1"},
+		"Busy loop: at least one of a.go:1, b.go:2.": {"a.go:1", "b.go:2"},
+	} {
+		test := grader.TestResult{Name: "a", Status: grader.Passed, Runs: []grader.RunResult{{BusyLoops: loops}}}
+		var b strings.Builder
+		report.New(&b, report.Options{}).Result(&grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{test}}}})
+		if !strings.Contains(b.String(), want) {
+			t.Errorf("want %q in the report:\n%s", want, &b)
+		}
+	}
+}

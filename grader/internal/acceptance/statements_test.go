@@ -477,7 +477,7 @@ var statements = []statement{
 		}
 		return secondsText(from) == c.words[1] && secondsText(to) == c.words[2]
 	}),
-	newStatement("The loop at ANY runs again and again without waiting.", func(c *traceChecker) bool {
+	newStatement("The loop at ANY runs again and again without a pause.", func(c *traceChecker) bool {
 		return slices.ContainsFunc(c.records, func(r sim.Record) bool { return r.Kind == sim.RecBusy })
 	}),
 }
