@@ -172,7 +172,7 @@ func NewLog(ctx context.Context, p *grader.Program, t *grader.TestResult, run *g
 		entries = joinObservations(entries)
 	}
 	if failure != nil {
-		entries = seen.addFailure(entries, failure, o.Verbose)
+		entries = seen.addFailure(entries, failure)
 	}
 	if seen.subject == aboutService && !o.Verbose {
 		entries = joinReplicas(entries, seen.groupOf)

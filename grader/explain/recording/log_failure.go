@@ -40,10 +40,10 @@ func markEvidence(entries []entry, f *grader.Failure) {
 }
 
 // addFailure adds the rows of the history and of the causes, and ends the log with the failed check.
-func (c *collector) addFailure(entries []entry, f *grader.Failure, verbose bool) []entry {
+func (c *collector) addFailure(entries []entry, f *grader.Failure) []entry {
 	if f.KeyHistory != nil {
 		for _, row := range f.KeyHistory.Rows {
-			entries = c.addHistoryRow(entries, row, !row.Minor || verbose)
+			entries = c.addHistoryRow(entries, row)
 		}
 	}
 
@@ -52,8 +52,13 @@ func (c *collector) addFailure(entries []entry, f *grader.Failure, verbose bool)
 			Kind: FailureRow, Time: min(cause.Time, f.Time), Node: cause.Server, Step: cause.Step, Text: cause.What,
 			IsMarked: true,
 		}
+		if cause.Is(grader.CauseUnwritten) {
+			row.Node = -1 // missing code is no step of any node
+		}
 		at := indexAfter(entries, &row)
-		if cause.Kind != "" { // otherwise, it has only a title
+		// A cause without a kind has only a title. And a history names the changes that matter, whereas one event can
+		// make a service apply many entries.
+		if cause.Kind != "" && f.KeyHistory == nil {
 			c.markChangesUpTo(entries[:at], &row)
 		}
 		if !cause.What.IsZero() {
@@ -97,8 +102,8 @@ func (c *collector) markChangesUpTo(before []entry, cause *LogRow) {
 
 // addHistoryRow adds a row of the report's history, in its words. If the log has its own row for the same fact, it
 // replaces the text of that row.
-func (c *collector) addHistoryRow(entries []entry, h grader.KeyRow, isMarked bool) []entry {
-	row := LogRow{Kind: EventRow, Time: h.Time, Node: h.Server, Step: h.Step, Text: h.What, IsMarked: isMarked}
+func (c *collector) addHistoryRow(entries []entry, h grader.KeyRow) []entry {
+	row := LogRow{Kind: EventRow, Time: h.Time, Node: h.Server, Step: h.Step, Text: h.What, IsMarked: true}
 	if len(h.Lines) == 1 { // more lines are a quoted path
 		row.File, row.Lines = h.Lines[0].File, []int{h.Lines[0].Line}
 	}
@@ -109,14 +114,14 @@ func (c *collector) addHistoryRow(entries []entry, h grader.KeyRow, isMarked boo
 			continue
 		}
 		if e.isToldBy(&h) {
-			e.Text, e.isFromReport, e.IsMarked = h.What, true, e.IsMarked || isMarked
+			e.Text, e.isFromReport, e.IsMarked = h.What, true, true
 			if e.File == "" {
 				e.File, e.Lines = row.File, row.Lines
 			}
 			return entries
 		}
 		if e.message != nil { // the log shows that the message is late or lost
-			e.IsMarked = e.IsMarked || isMarked
+			e.IsMarked = true
 		}
 	}
 

@@ -37,6 +37,19 @@ func TestAReportMarksRowsByTheirSteps(t *testing.T) {
 			grader.Failure{Facts: grader.Facts{KeyHistory: history(stepOfC, "c")}},
 			[]string{"a", "b", "*told", "d"},
 		},
+		"a row that only the whole history has": {
+			grader.Failure{Facts: grader.Facts{KeyHistory: &grader.KeyHistory{Rows: []grader.KeyRow{
+				{What: text("told"), Step: stepOfC, Variables: []string{"c"}, Minor: true},
+			}}}},
+			[]string{"a", "b", "*told", "d"},
+		},
+		"a cause after a change that the history lacks": {
+			grader.Failure{
+				Facts:       grader.Facts{KeyHistory: history(grader.StepID{Record: 2, Nth: 3}, "d")},
+				Explanation: grader.Explanation{Cause: new(cause("wrong", 2, 3))},
+			},
+			[]string{"a", "b", "c", "*told", "*wrong"},
+		},
 		"a row about another variable": {
 			grader.Failure{Facts: grader.Facts{KeyHistory: history(stepOfC, "x")}},
 			[]string{"a", "b", "c", "*group: told", "d"},
@@ -45,7 +58,7 @@ func TestAReportMarksRowsByTheirSteps(t *testing.T) {
 			grader.Failure{
 				Facts: grader.Facts{KeyHistory: history(grader.StepID{})}, Explanation: grader.Explanation{Cause: new(cause("wrong", 0, 0))},
 			},
-			[]string{"*a", "*b", "*c", "*d", "*group: told", "*wrong"},
+			[]string{"a", "b", "c", "d", "*group: told", "*wrong"},
 		},
 	} {
 		seen := newCollector(1, 1, nil)
@@ -59,7 +72,7 @@ func TestAReportMarksRowsByTheirSteps(t *testing.T) {
 		}
 
 		markEvidence(entries, &c.failure)
-		entries = seen.addFailure(entries, &c.failure, false)
+		entries = seen.addFailure(entries, &c.failure)
 		got := texts(entries[:len(entries)-1]) // the last row is the failed check
 		for i := range got {
 			if entries[i].IsMarked {
@@ -69,5 +82,13 @@ func TestAReportMarksRowsByTheirSteps(t *testing.T) {
 		if diff := cmp.Diff(c.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
+	}
+}
+
+func TestMissingCodeBelongsToNoNode(t *testing.T) {
+	cause := &grader.Cause{Kind: grader.CauseUnwritten, What: i18n.Verbatim("the clerk doesn't retry")}
+	entries := newCollector(1, 1, nil).addFailure(nil, &grader.Failure{Explanation: grader.Explanation{Cause: cause}})
+	if got := entries[0]; got.Text.En != cause.What.En || got.Node != -1 {
+		t.Errorf("got %q on node %d, want the cause without a node", got.Text.En, got.Node)
 	}
 }

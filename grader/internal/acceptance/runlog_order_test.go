@@ -82,7 +82,7 @@ func TestALogHasTheRowsOfTheReport(t *testing.T) {
 				at := slices.IndexFunc(rows, func(r recording.LogRow) bool {
 					return r.Step == h.Step && r.Time == h.Time && strings.HasSuffix(r.Text.En, h.What.En)
 				})
-				if at < 0 || !h.Step.IsKnown() || !(rows[at].IsMarked || h.Minor) {
+				if at < 0 || !h.Step.IsKnown() || !rows[at].IsMarked {
 					t.Fatalf("the log lacks the row %q of %v, or its mark, or has it too early", h.What, h.Time)
 				}
 				rows = rows[at+1:]
