@@ -249,6 +249,9 @@ func markRelevant(rows []grader.StateRow, f *grader.Failure) {
 	var all []scored
 	for i := range rows {
 		row := &rows[i]
+		if isInLogger(row, rows) || isMisleadingLock(row, rows) {
+			continue
+		}
 		score := 0
 		for k, word := range relevantWords(f) {
 			if strings.Contains(strings.ToLower(row.Field), word) {
@@ -292,6 +295,22 @@ func markRelevant(rows []grader.StateRow, f *grader.Failure) {
 	for _, s := range all[:min(maxRelevant, len(all))] {
 		rows[s.row].Relevant = s.score > 3
 	}
+}
+
+// isInLogger reports whether a row is a logger or one of its fields, which only sounds like Raft's log. The rows have no
+// types, so a log.Logger with another name is recognized by its field isDiscard.
+func isInLogger(row *grader.StateRow, rows []grader.StateRow) bool {
+	owner := row.Field[:strings.LastIndexByte(row.Field, '.')+1]
+	return strings.Contains(strings.ToLower(row.Field), "logger") ||
+		slices.ContainsFunc(rows, func(o grader.StateRow) bool { return o.Field == owner+"isDiscard" })
+}
+
+// isMisleadingLock reports whether a row is a lock that is free on all servers, while another lock is held. The row of
+// that one is often too wide for a report, and both are usually named mu.
+func isMisleadingLock(row *grader.StateRow, rows []grader.StateRow) bool {
+	isHeld := func(value string) bool { return strings.HasPrefix(value, "locked at ") }
+	return slices.Contains(row.Values, "free") && !differs(row.Values) &&
+		slices.ContainsFunc(rows, func(o grader.StateRow) bool { return slices.ContainsFunc(o.Values, isHeld) })
 }
 
 // relevantWords returns substrings of the variable names that matter for a failure, the most important first.
