@@ -234,6 +234,8 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 	// Block -1 is the code up to the end of the jump table.
 	inAssignment := false
 	probed := map[int][]Line{} // the part of linesOf whose blocks have probes
+	probeOf := map[int]int{}   // by block: its index in p.blocks
+	var continuations []int    // the blocks that a half-done assignment jumps to
 	for block, start := -1, 0; r.left() > 0; block, start = block+1, r.pos {
 		// The compiler adds blocks that belong to no statement, but the line table gives them source lines anyway.
 		// They must get no probe, or those lines would be reported as executed. Such a block either only moves
@@ -259,7 +261,7 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 
 		computesOwnLine := content.computes && !inherits
 		if own != nil && (content.jumps || computesOwnLine) {
-			probed[block] = linesOf[block]
+			probed[block], probeOf[block] = linesOf[block], len(p.blocks)
 			out = p.appendProbe(out, ProbeBlock+len(p.blocks))
 			p.blocks = append(p.blocks, Block{
 				Function: function, Head: lines[0], Lines: own, InAssignment: inAssignment || content.hasBarrier,
@@ -267,7 +269,17 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 		}
 		// The assignment's remaining stores are in the next block that does more than load registers.
 		inAssignment = content.hasBarrier || content.addsMapEntry || (inAssignment && !content.stores && !content.jumps)
+		// That block may be anywhere. For example, the last store of a loop's body often comes before the loop's head.
+		if inAssignment && content.hasGoto && content.target < uint64(len(*in.table)) {
+			continuations = append(continuations, int((*in.table)[content.target]))
+		}
 		out = append(out, src[start:r.pos]...)
+	}
+
+	for _, block := range continuations {
+		if i, ok := probeOf[block]; ok {
+			p.blocks[i].InAssignment = true
+		}
 	}
 	return out
 }
@@ -282,6 +294,9 @@ type blockContent struct {
 
 	// beginsWithWrite is set if the code stores through a pointer before any jump. Spilling a register doesn't count.
 	beginsWithWrite bool
+
+	hasGoto bool   // it ends with a jump without a condition
+	target  uint64 // the PC that this jump goes to
 }
 
 // skipBlock reads up to the end of the current block, and describes that block.
@@ -289,15 +304,17 @@ func (p *blockProber) skipBlock(r *reader) (content blockContent) {
 	var in instruction
 	pointers := 0 // addresses that no load has used; unlike the stack pointer, Go must first narrow them to 32 bits
 	for depth := 0; depth >= 0 && r.left() > 0; {
-		previous := in.op
+		previous := in
 		r.instruction(&in)
 		switch {
 		case in.op == opI32Wrap:
 			pointers++
-		case opI32Load <= in.op && in.op <= opI64Load32U && previous == opI32Wrap:
+		case opI32Load <= in.op && in.op <= opI64Load32U && previous.op == opI32Wrap:
 			pointers--
 		case opI32Store <= in.op && in.op <= opI64Store32 && pointers > 0 && !content.jumps:
 			content.beginsWithWrite = true
+		case in.op == opLocalSet && in.arg == 0 && previous.op == opI32Const && depth == 0:
+			content.hasGoto, content.target = true, uint64(previous.arg)
 		}
 
 		switch in.op {

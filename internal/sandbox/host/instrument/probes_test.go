@@ -3,6 +3,8 @@ package instrument
 import (
 	"slices"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/sandbox/goruntime"
 )
 
 // The second block of each function has the line of the first one, which only moves a variable and so gets no probe.
@@ -39,5 +41,24 @@ func TestAWriteDoesNotReportTheLineOfAnotherBranch(t *testing.T) {
 	p.probeBlocks(slices.Concat(jumpTable, write, write), 0, []Line{lastCase, lastCase, after})
 	if len(p.blocks) != 2 || !slices.Equal(p.blocks[1].Lines, []Line{after}) {
 		t.Errorf("got the probes %+v, want only line 9 in the second", p.blocks)
+	}
+}
+
+// In "for k, v := range from { to[k] = v }", the write barrier is the last block, and the pointer is stored in the first.
+func TestAnAssignmentContinuesWhereItsBarrierJumps(t *testing.T) {
+	const barrier, other = 1, 2 // functions
+	jumpTable := []byte{0, opLocalGet, 0, opBrTable, 3, 0, 1, 2, 2, opEnd}
+	call := []byte{opCall, other, opEnd}
+	jumpBack := []byte{opCall, barrier, opI32Const, 0, opLocalSet, 0, opBr, 0, opEnd}
+	lines := []Line{{File: "kv.go", Line: 7}, {File: "kv.go", Line: 8}, {File: "kv.go", Line: 9}}
+
+	p := &blockProber{module: &module{names: map[int]string{barrier: goruntime.WriteBarrier}}}
+	p.probeBlocks(slices.Concat(jumpTable, call, call, jumpBack), 0, lines)
+	var got []bool
+	for _, b := range p.blocks {
+		got = append(got, b.InAssignment)
+	}
+	if want := []bool{true, false, true}; !slices.Equal(got, want) {
+		t.Errorf("InAssignment of the blocks: got %v, want %v", got, want)
 	}
 }
