@@ -174,7 +174,7 @@ func TestDebuggerExaminesAStall(t *testing.T) {
 	checkText(t, do("paths C0"), `expected a server`)
 	checkText(t, do("paths "+leader+" soon"), `expected a time`)
 
-	checkText(t, do("jump failure"), `no server applied the command \d+ within 10 s`, `!dump`)
+	checkText(t, do("jump failure"), `no server applied the command \d+ at index \d+ within 10 s`, `!dump`)
 	checkText(t, do("goroutines "+leader), `\d\d goroutines like this one`, `!sendEntries.*sendEntries`)
 }
 

@@ -336,12 +336,13 @@ func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violatio
 	appliers := r.appliedBy(c.accepted.index)
 	v.Server = c.leader
 	v.Message = i18n.Sprintf(
-		"only %[4]d of %[3]d servers applied the command %[1]s within %[2]d s",
-		"%[2]d 秒内，%[3]d 台服务器中只有 %[4]d 台应用了命令 %[1]s", command, within/sim.Second, c.servers, len(appliers))
+		"only %[4]d of %[3]d servers applied the command %[1]s at index %[5]d within %[2]d s",
+		"%[2]d 秒内，%[3]d 台服务器中只有 %[4]d 台在索引 %[5]d 处应用了命令 %[1]s",
+		command, within/sim.Second, c.servers, len(appliers), c.accepted.index)
 	if len(appliers) == 0 {
 		v.Message = i18n.Sprintf(
-			"no server applied the command %s within %d s",
-			"%[2]d 秒内没有服务器应用命令 %[1]s", command, within/sim.Second)
+			"no server applied the command %[1]s at index %[3]d within %[2]d s",
+			"%[2]d 秒内没有服务器在索引 %[3]d 处应用命令 %[1]s", command, within/sim.Second, c.accepted.index)
 	}
 	if b, ok := r.checker.Value(c.accepted.index); ok && string(b) != string(c.cmd) {
 		v.Message = v.Message.Add(i18n.Sprintf(
