@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -19,6 +20,10 @@ import (
 )
 
 const tempPrefix = ".writing-"
+
+// tempPattern matches the whole name of a temporary file, because a user's file may have the prefix too, as in
+// ".writing-style.md". Earlier releases wrote only the random text, or a number.
+var tempPattern = regexp.MustCompile(`^` + regexp.QuoteMeta(tempPrefix) + `(([0-9a-f]{12}-\d+-)?[A-Z2-7]{26,}|\d+)$`)
 
 // maxAge is the age at which a temporary file counts as abandoned, if it doesn't come from this machine.
 const maxAge = time.Hour
@@ -65,7 +70,7 @@ func withSubfolders(dir string) []string {
 func removeTempFiles(dir string, mayRemove func(fs.DirEntry) bool) {
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
-		if strings.HasPrefix(e.Name(), tempPrefix) && e.Type().IsRegular() && mayRemove(e) {
+		if tempPattern.MatchString(e.Name()) && e.Type().IsRegular() && mayRemove(e) {
 			os.Remove(filepath.Join(dir, e.Name()))
 		}
 	}

@@ -1,6 +1,7 @@
 package safewrite
 
 import (
+	"crypto/rand"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +14,7 @@ func TestOnlyAbandonedFilesAreSwept(t *testing.T) {
 	if err := ended.Run(); err != nil {
 		t.Fatal(err)
 	}
+	const otherMachine = tempPrefix + "0123456789ab-1-"
 	files := []struct {
 		name    string
 		age     time.Duration
@@ -20,8 +22,10 @@ func TestOnlyAbandonedFilesAreSwept(t *testing.T) {
 	}{
 		{tempName(ended.Process.Pid), 0, true},
 		{tempName(os.Getpid()), 2 * maxAge, false},
-		{tempPrefix + "another-1-machine", 0, false},
-		{tempPrefix + "another-2-machine", 2 * maxAge, true},
+		{otherMachine + rand.Text(), 0, false},
+		{otherMachine + rand.Text(), 2 * maxAge, true},
+		{tempPrefix + rand.Text(), 2 * maxAge, true}, // from an earlier release
+		{".writing-style.md", 2 * maxAge, false},
 		{".notes", 2 * maxAge, false},
 	}
 
