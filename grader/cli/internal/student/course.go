@@ -131,10 +131,15 @@ func (g *grading) visibleResult(res *grader.Result) (*grader.Result, int) {
 	return g.course.Apply(g.lab, res, time.Now())
 }
 
+// usesSecretSeed reports whether g.spec.Seed is a secret of the course file.
+func (g *grading) usesSecretSeed() bool {
+	return g.course != nil && g.course.HasSecretSeed() && g.seed == 0
+}
+
 // hideSecretSeed keeps the course file's secret seed out of the report and the formats, which students may see in CI.
 // It does so even after the deadline, because only a batch knows all extensions and the course's other labs.
 func (c *Commands) hideSecretSeed(g *grading, f *gradeFlags) error {
-	f.show.HideSeeds = g.course != nil && g.course.HasSecretSeed() && g.seed == 0
+	f.show.HideSeeds = g.usesSecretSeed()
 	if f.show.HideSeeds && (c.JSON || f.save != "" || f.html != "" || f.prints.enabled) {
 		return i18n.Errorf(
 			"--json, --save, --html and --prints would reveal the course file's secret seed. "+

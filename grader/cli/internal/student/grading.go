@@ -182,12 +182,23 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 
 	o, stop := g.withFirstCause(ctx, program, g.options(run))
 	o.First = g.lastFailures()
+	var failed []*grader.TestResult
+	show := o.Progress
+	o.Progress = func(p grader.Progress) {
+		if p.Failed != nil {
+			failed = append(failed, p.Failed)
+		}
+		show(p)
+	}
+
 	res, err := grader.Grade(ctx, program, g.spec, o)
 	stop()
 	if err == nil {
 		res.GoTestProblems, err = goTestProblems()
 	}
 	if err != nil {
+		// After Ctrl-C, the student has seen these failures. A later pass must not say that there were none.
+		g.evidenceStore(program).Add(g.recordOfFailures(failed))
 		program.Close()
 		return nil, nil, err
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/cli/internal/evidence"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/report"
@@ -110,11 +109,7 @@ func (g *grading) checkRaces(
 		return nil, err
 	}
 
-	var record evidence.Record
-	for _, run := range runs {
-		addRaceRun(&record, run)
-	}
-	g.evidenceStore(program).Add(record)
+	g.evidenceStore(program).Add(g.recordOfRaces(ctx, program, runs))
 	return explain.CollectRaces(g.lab, runs), err
 }
 

@@ -5,6 +5,7 @@ package student
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/cli/internal/evidence"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
+	"github.com/raftlab/raftlab/grader/explain"
 )
 
 // EvidenceScope is part of each key of the evidence. Only tests set it: they share one cache of compiled servers, but
@@ -30,6 +32,10 @@ func (g *grading) evidenceStore(p *grader.Program) evidence.Store {
 		enforced = g.course.Tests.EnforceAdvice
 	}
 	key := fmt.Sprintf("%q %s %d %q", EvidenceScope, p.CacheKey(), cmp.Or(g.spec.Fuel, grader.DefaultFuel), enforced)
+	if g.usesSecretSeed() {
+		// Otherwise, a later command with other seeds would print the secret one in the command for a find.
+		key += fmt.Sprint(" ", g.spec.Seed)
+	}
 	return evidence.Open(filepath.Join(session.CacheDir(), "evidence"), key)
 }
 
@@ -59,6 +65,15 @@ func (g *grading) recordOf(res *grader.Result) (r evidence.Record) {
 	return r
 }
 
+// recordOfFailures returns the runs of the failures that an interrupted grading has announced.
+func (g *grading) recordOfFailures(failed []*grader.TestResult) (r evidence.Record) {
+	for _, t := range failed {
+		shown, _ := g.visibleResult(explain.Alone(t))
+		r.Merge(g.recordOf(shown))
+	}
+	return r
+}
+
 // recordOfSoak returns the runs of grade soak.
 func (g *grading) recordOfSoak(res *grader.FailureRates) (r evidence.Record) {
 	for _, t := range res.Tests {
@@ -74,6 +89,28 @@ func (g *grading) recordOfSoak(res *grader.FailureRates) (r evidence.Record) {
 			if _, hasFailed := slices.BinarySearch(t.Seeds, seed); !hasFailed {
 				r.Add(evidence.Passed, series, seed, seed)
 			}
+		}
+	}
+	return r
+}
+
+// recordOfRaces returns the runs of grade race. If a test has failed in one of them, it repeats that run as a grading
+// would, because a grading excuses some violations.
+func (g *grading) recordOfRaces(ctx context.Context, p *grader.Program, runs []grader.RaceRun) (r evidence.Record) {
+	isRepeated := map[string]bool{}
+	for _, run := range runs {
+		addRaceRun(&r, run)
+
+		// A default grading has the seed 1 too, and shows that failure itself.
+		test := run.Part + "/" + run.Test
+		if !run.Failed || run.Seed == 1 || isRepeated[test] {
+			continue
+		}
+		isRepeated[test] = true
+		spec := grader.Spec{Match: matchExactly([]string{test}), Seed: run.Seed, Seeds: 1, Fuel: g.spec.Fuel}
+		if res, err := grader.Grade(ctx, p, spec, grader.Options{Workers: g.workers}); err == nil {
+			shown, _ := g.visibleResult(res)
+			r.Merge(g.recordOf(shown))
 		}
 	}
 	return r

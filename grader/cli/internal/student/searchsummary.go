@@ -17,8 +17,8 @@ import (
 // evidenceLines sums up the stored evidence for the tests of the visible result res. It returns "" unless res has
 // passed, and there is more to tell than the runs of a default grading.
 func (c *Commands) evidenceLines(g *grading, p *grader.Program, res *grader.Result) string {
-	hidesSeeds := g.course != nil && g.course.HasSecretSeed() && g.seed == 0 // a find's command would give them away
-	if c.JSON || hidesSeeds || res.Status != grader.Passed {
+	// A find's command would give a secret seed away.
+	if c.JSON || g.usesSecretSeed() || res.Status != grader.Passed {
 		return ""
 	}
 	record := g.evidenceStore(p).Read()
@@ -191,7 +191,7 @@ func (c *Commands) formatRuns(s evidenceSummary) string {
 		text = c.Tr("These %d tests: %s each, no failure.", "这 %d 项测试：各 %s，没有失败。", first.tests, runs)
 	}
 	if others.tests > 0 {
-		text += c.Tr(" Extra tests: %s.", "额外测试：各 %s 次。", withCommas(others.runs))
+		text += c.Tr(" Extra: %s each.", "额外测试：各 %s 次。", withCommas(others.runs))
 	}
 	return text
 }
