@@ -69,8 +69,8 @@ var startResult = &rule{
 				"On server %d, Start returns term %d, but %s is %d.",
 				"在服务器 %d 上，Start 返回了任期 %d，但 %s 是 %d。", c.Term, nameOf(r.Term), r.Number(s.id, r.Term, r.now),
 			).marking(r.markStartResult(c)).isHarmless = func() bool { return returned < r.End }
-		case located && comparable && r.Term != "", r.hasTwoLeaders(c.Term):
-			// A correct Start fails the check too if the log or the election has gone wrong.
+		case r.hasTwoLeaders(c.Term):
+			// A correct Start fails the check too if another leader of its term has used the index.
 		case r.ViolatedAfter(r.now):
 			r.report(s, r.now, r.blameStartResult(c), "start-returns",
 				"Server %d accepts a command, and Start returns index %d and term %d.",
