@@ -196,7 +196,7 @@ func (w *watcher) findEvidentCauses(found *diagnosis.Findings, f *grader.Failure
 		for _, warning := range w.Warnings(f.Time) {
 			found.Unexported = cmp.Or(found.Unexported, diagnosis.Unexported(code(), warning.Text, warning.Server, warning.Time))
 		}
-		found.Observed = diagnosis.Observed(s.WrongSteps, broken, w.Restarted())
+		found.Observed = diagnosis.Observed(s.WrongSteps, broken, w.RestartedSince)
 	}
 }
 

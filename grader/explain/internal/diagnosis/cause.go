@@ -270,11 +270,11 @@ func Explains(broken check.Property, service bool) bool {
 }
 
 // Observed explains a safety violation without an execution trace. `steps` lists the run's actions that Raft forbids,
-// and `restarted` tells whether any server restarted. The result describes the first action that could have caused the
-// violation, or is nil.
+// and `restartedSince` tells whether a server has restarted since a given time. The result describes the first action
+// that could have caused the violation, or is nil.
 //
 // The cause has no source lines, and is marked as possibly unrelated to the failure.
-func Observed(steps []observer.WrongStep, broken check.Property, restarted bool) *Cause {
+func Observed(steps []observer.WrongStep, broken check.Property, restartedSince func(int, sim.Time) bool) *Cause {
 	topics := topicsOf(broken, true)
 	if topics == nil || check.KindOf(broken) != check.Safety {
 		return nil
@@ -282,7 +282,8 @@ func Observed(steps []observer.WrongStep, broken check.Property, restarted bool)
 
 	for _, s := range steps {
 		rule := ruleNamed(string(s.Rule))
-		if topics[0]&rule.topics != 0 && (restarted || !rule.needsRestart) && !observer.IsConsequence(s) {
+		canDamage := !rule.needsRestart || restartedSince(s.Server, s.Time)
+		if topics[0]&rule.topics != 0 && canDamage && !observer.IsConsequence(s) {
 			c := newCause(rule, grader.CauseUnrelated, s.Time, s.Server)
 			c.Rule = string(s.Rule)
 			c.say(s.Sentence)

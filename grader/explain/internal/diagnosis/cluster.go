@@ -56,6 +56,7 @@ type server struct {
 	saves         []int          // the indexes of all saves in the execution trace, in ascending order
 	savedInMake   bool           // whether the last save happened before Make returned
 	crashes       []int          // the indexes of all crashes in the execution trace, in ascending order
+	boots         []int          // likewise for all starts, including the first
 	snapshotIndex int64          // the last index that the saved snapshot covers
 	sentTerm      int64          // the highest term that the server sent in a message, capped at its real term
 	reportedTerm  int64          // the term that GetState last returned
@@ -387,10 +388,10 @@ func (r *replay) trackProgress(s *server, lead *leadership, c *call) {
 	l.count[l.lastSetback]++
 }
 
-// crashesBeforeSave reports whether the next crash of s comes before its next save. The search starts at the index
-// `at` of the execution trace.
-func (s *server) crashesBeforeSave(at int) bool {
-	return nextPosition(s.crashes, at) < nextPosition(s.saves, at+1)
+// restartsBeforeSave reports whether s restarts from the disk that it has at index `at` of the execution trace. Only a
+// restart reads the disk, so a mistake in saving does no damage if the server panics, or crashes and stays down.
+func (s *server) restartsBeforeSave(at int) bool {
+	return nextPosition(s.boots, at) < nextPosition(s.saves, at+1)
 }
 
 // nextPosition returns the first of the ascending trace positions that is at least `from`. If there is none, it returns

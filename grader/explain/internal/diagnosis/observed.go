@@ -39,7 +39,7 @@ func (r ruleContext) reportObserved(s *server, step observer.WrongStep, e observ
 		f.delaying(s)
 	case r.rule.isStall():
 	case r.rule.needsRestart:
-		f.isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+		f.isHarmless = func() bool { return !s.restartsBeforeSave(at) }
 	case c != nil && c.isVote():
 		// A rule that is broken during a vote can elect the wrong candidate, or prevent all elections.
 		f.topics |= leaderless

@@ -238,6 +238,7 @@ func (r *replay) handleRecord(s *server, rec *sim.Record) {
 			running: true, boot: r.now, timeoutStart: r.now, links: make([]link, r.Servers),
 			applied: s.snapshotIndex, appliedAt: -1,
 		}
+		s.boots = append(s.boots, r.now)
 	case sim.RecCrash, sim.RecFault:
 		if s.initialized {
 			s.state = r.stateAt(s.id, r.now)

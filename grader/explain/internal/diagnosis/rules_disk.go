@@ -236,7 +236,7 @@ var entryUnsaved = &rule{
 		lines := func() []Line { return append(r.showUnsaved(s, r.Named.Log, at), r.showAction(r.findAnswer(w.call))...) }
 		f := r.reportSentence(s, at, lines, w.Sentence)
 		f.marking(func() *place.Place { return r.placeLastChange(s, r.Named.Log, at) })
-		f.isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+		f.isHarmless = func() bool { return !s.restartsBeforeSave(at) }
 	},
 }
 
@@ -256,14 +256,14 @@ var logGap = &rule{
 			f := r.report(s, at, func() []Line { return r.showSnapshotSave(s, at) }, "saves-wrong-snapshot",
 				"Server %d saves a log that begins after index %d, with %v as its snapshot.",
 				"服务器 %d 保存的日志从索引 %d 之后开始，一起保存的快照却是%v。", now.log.Base, snapshotText(now.snapshot))
-			r.aboutSnapshotData(f).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+			r.aboutSnapshotData(f).isHarmless = func() bool { return !s.restartsBeforeSave(at) }
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		lines := func() []Line { return r.showSnapshotSave(s, at) }
 		f := r.reportSentence(s, at, lines, w.Sentence)
-		r.aboutSnapshotData(f).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+		r.aboutSnapshotData(f).isHarmless = func() bool { return !s.restartsBeforeSave(at) }
 	},
 }
 

@@ -47,7 +47,7 @@ var entryDropped = &rule{
 		switch {
 		case !s.initialized: // Make saves before it has restored the log
 			lines := func() []Line { return r.showAction(r.findCaller(r.findInGoroutine(at, isSave))) }
-			r.reportSentence(s, at, lines, w.Sentence).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+			r.reportSentence(s, at, lines, w.Sentence).isHarmless = func() bool { return !s.restartsBeforeSave(at) }
 		case !s.log.Known:
 			lines := func() []Line { return r.showLogWrite(s, at) }
 			f := r.reportSentence(s, at, lines, w.Sentence).marking(r.markLogWrite(s))

@@ -548,6 +548,25 @@ func TestAChangeThatAPanicInterruptsIsNotJudged(t *testing.T) {
 	}
 }
 
+func TestAGapOnDiskExplainsAPanicOnlyAfterARestart(t *testing.T) {
+	const readsLog = 4 // a line of the script's source
+	for want, restarting := range map[*rule]int{logGap: 1, stopped: 2} {
+		s := afterElection(func(s *script) {
+			s.agree()
+			s.compact(1, 1)
+			s.save(1, nil)
+			s.restart(restarting, nil)
+			s.Execute(1, "raft.go", readsLog)
+			s.add(sim.Record{Kind: sim.RecFault, Node: 1, Name: sim.FaultPanic})
+		})
+		stop := newCause(stopped, grader.CauseStop, s.now, 1)
+		stop.Lines = []grader.CauseLine{{File: "raft.go", Line: readsLog}}
+		if got := BadIndex(s.Trace(), scriptRoles(), nil, stop.Stored()); got.Rule != want.name {
+			t.Errorf("server %d restarts: got the rule %s (%v), want %s", restarting, got.Rule, got.What, want.name)
+		}
+	}
+}
+
 func TestARefusedSnapshotGetsNoHintToBackUp(t *testing.T) {
 	s := afterElection(func(s *script) {
 		s.agree()

@@ -184,7 +184,7 @@ var voteUnsaved = &rule{
 			unsaved = r.markAcceptance(w.call)
 		}
 		r.reportSentence(s, at, lines, w.Sentence).marking(unsaved).inTerm(w.call.term()).isHarmless = func() bool {
-			return !s.crashesBeforeSave(at) || !s.votedTwice(w.call.term())
+			return !s.restartsBeforeSave(at) || !s.votedTwice(w.call.term())
 		}
 	},
 }

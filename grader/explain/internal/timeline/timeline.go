@@ -66,6 +66,7 @@ type node struct {
 	term        uint64
 	leads       bool
 	incarnation int // the number of times that the node has booted
+	bootedAt    sim.Time
 	clockOffset sim.Time
 	prints      []outputChunk
 	printed     int        // total size of `prints`, in bytes
@@ -148,7 +149,9 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	n := &tl.nodes[e.node]
 	switch r.Kind {
 	case sim.RecBoot:
-		*n = node{incarnation: int(r.ID), clockOffset: sim.Time(r.Index), prints: n.prints, printed: n.printed}
+		*n = node{
+			incarnation: int(r.ID), bootedAt: r.T, clockOffset: sim.Time(r.Index), prints: n.prints, printed: n.printed,
+		}
 	case sim.RecRequest:
 		switch request.Op(r.Name) {
 		case request.Start:
@@ -258,6 +261,12 @@ func (tl *Timeline) sendEvent(id uint64) *event {
 // Restarted reports whether any node has restarted.
 func (tl *Timeline) Restarted() bool {
 	return slices.ContainsFunc(tl.nodes, func(n node) bool { return n.incarnation > 1 })
+}
+
+// RestartedSince reports whether a node has restarted at time t or later.
+func (tl *Timeline) RestartedSince(node int, t sim.Time) bool {
+	n := &tl.nodes[node]
+	return n.incarnation > 1 && n.bootedAt >= t
 }
 
 // IsSnapshotSize reports whether a number of bytes is the size of a server's last snapshot.
