@@ -55,7 +55,7 @@ func faultMessage(r *sim.Record, node i18n.Text, reason string, cause i18n.Text,
 		if !hasCause {
 			cause = i18n.Verbatim(reason)
 		}
-		return i18n.Sprintf("%v misused the lab's framework: %v", "%v 错误地使用了实验框架：%v", node, cause)
+		return i18n.Sprintf("%v was stopped: %v", "%v 被终止：%v", node, cause)
 	case sim.FaultExit:
 		return i18n.Sprintf("%v exited with code %d", "%v 退出，退出码 %d", node, int64(r.Index))
 	case sim.FaultSpin:

@@ -11,7 +11,7 @@ import (
 // causes maps each code for why a program was stopped to a message. The message is a format string for the values that
 // wire.Cause encoded together with the code.
 var causes = map[string]i18n.Text{
-	// Misuses of the kit. These texts follow "server 1 misused the lab's framework: ".
+	// The program misused the kit, or corrupted its memory. These texts follow "server 1 was stopped: ".
 	"no-method": i18n.New(
 		"there is no RPC method %q, only %s. A handler is an exported method with two parameters, the second a "+
 			"pointer, and no results",
@@ -42,8 +42,8 @@ var causes = map[string]i18n.Text{
 	"wrong-peer":  i18n.New("a message was sent to server %s, but there are only %s servers", "消息发给了服务器 %s，而服务器共 %s 台"),
 	"kit-changed": i18n.New("the program changed the lab's framework: %s", "程序改动了实验框架：%s"),
 	"memory-changed": i18n.New(
-		"the program's memory was corrupted outside of the Go language",
-		"程序的内存被 Go 语言之外的手段破坏"),
+		"its memory was corrupted. Copying a time.Timer by value can do that, and so can package unsafe",
+		"它的内存已被破坏。按值复制 time.Timer 或使用 unsafe 包都可能造成这种结果"),
 
 	// The program exceeded a limit on time or output. These texts are complete sentences.
 	"slow-make": i18n.New(

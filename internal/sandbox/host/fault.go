@@ -52,7 +52,7 @@ func (p *process) diagnose(err error, fuel, exitCode int64) (kind, text string, 
 	}
 
 	// wazero and browsers use these two wordings for a WebAssembly trap. Go code traps only after it corrupts its
-	// memory with package unsafe.
+	// memory, for example with package unsafe or through a copy of a time.Timer.
 	if strings.Contains(err.Error(), "wasm error: ") || strings.Contains(err.Error(), "RuntimeError: ") {
 		return sim.FaultProtocol, wire.Cause("memory-changed"), 0
 	}

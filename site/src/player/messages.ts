@@ -230,7 +230,7 @@ const en = {
   /** The names of the faults that stop a server, keyed by the kind of sim.Fault. */
   faults: {
     stack: 'stack overflow',
-    protocol: 'misuse of the framework',
+    protocol: 'stopped by the grader',
     spin: 'endless loop',
     work: 'too much computation',
     memory: 'out of memory',
@@ -597,7 +597,7 @@ const zh: PlayerMessages = {
   brokenBanner: (headline, ms) => `${ms} 毫秒：${headline}`,
   faults: {
     stack: '栈溢出',
-    protocol: '误用了框架',
+    protocol: '被评分器终止',
     spin: '死循环',
     work: '计算量太大',
     memory: '内存不足',
