@@ -9,7 +9,7 @@ type adaptedCode struct {
 	// 2024. raftPersister is nil for later years, or if the student's package lacks the type.
 	raftPersister *persisterInfo
 	// Students may rename the fields of ApplyMsg. applyFields maps each standard name to the expression that reads the
-	// student's field from a message m, as in "CommandIndex": "m.Index". It is nil for course years after 2024.
+	// student's field from a message m, as in "CommandIndex": "m.Index". It is nil if ApplyMsg is in raftapi.
 	applyFields map[string]string
 	// testerPersister is the student's Persister in package tester, or nil if the grader's Persister is used.
 	testerPersister *testerPersister
@@ -27,6 +27,9 @@ func adapt(c *checker) (*adaptedCode, error) {
 	a := &adaptedCode{checker: c}
 	if c.layout.year.Classic && c.layout.usesStudentRaft() {
 		a.raftPersister = c.findRaftPersister()
+		a.applyFields = c.mapApplyFields()
+	}
+	if c.layout.isEarly2025 {
 		a.applyFields = c.mapApplyFields()
 	}
 	a.testerPersister = c.findTesterPersister()

@@ -193,6 +193,7 @@ func (l *layout) findAdapter() error {
 			"It grades checkouts since %d. Choose another lab with --lab. Recognized: %v",
 			"它能评 %d 年以来的代码。请用 --lab 选择别的实验。识别为：%v", firstYear, l.edition.Why))
 	}
+	l.useEarly2025(all)
 
 	seen := make(map[string]bool)
 	for _, p := range l.adapter.packages {
@@ -219,6 +220,9 @@ func (l *layout) findPackages(f *folder) error {
 	l.packages = []labPackage{l.main}
 	if l.usesStudentRaft() {
 		l.year.describeRaft(&l.packages[0])
+	}
+	if l.isEarly2025 {
+		describeEarly2025(&l.packages[0])
 	}
 
 	// Some lines of the lab's package main apply only to certain designs. They end in a comment such as

@@ -99,6 +99,9 @@
 // Persister lacks. If a changed file needs other files or a forbidden package, or keeps its data in files, the kit's
 // Persister is used instead, and Edition.Why mentions this.
 //
+// The first release of 2025 has no package raftapi. Its package raft declares ApplyMsg, and needs no PersistBytes. Only
+// the Raft lab supports that release.
+//
 // In all years, any exported method with two parameters and no result can be an RPC handler. A Persister may be copied
 // with Copy or Checkpoint, but data that is saved to a copy is lost in a crash.
 //

@@ -79,6 +79,8 @@ func (t *Tree) addKit() error {
 		return t.addReferenceRaft()
 	case l.year.Classic && l.usesStudentRaft():
 		t.Files[t.gluePath()] = t.code.classicGlue(l.year)
+	case l.isEarly2025:
+		t.Files[t.gluePath()] = t.code.early2025Glue()
 	}
 	return nil
 }

@@ -54,6 +54,7 @@ type layout struct {
 	onReference  bool              // copy of Source.OnReference
 	confined     bool              // copy of Source.Confine
 	anyYear      bool              // the lab is the same in every year, so the year is not detected
+	isEarly2025  bool              // the code is from before 2025 got package raftapi; see early2025.go
 	root         string            // the module's root, as a path in folder.fsys
 	isGopath     bool              // there is no go.mod, and root is the src folder of a GOPATH workspace
 	goLine       string            // the language version, such as "1.22"; also set without a go.mod

@@ -351,10 +351,7 @@ func (c *adaptedCode) classicGlue(year courseYear) []byte {
 	}
 
 	create, snapshot, restore := persister.glueSnippets("env.Snapshot")
-	var fields, service []string
-	for _, f := range slices.Sorted(maps.Keys(c.applyFields)) {
-		fields = append(fields, f+": "+c.applyFields[f]+",")
-	}
+	var service []string
 	if c.usesCondInstall(year) {
 		service = append(service, "env.CondInstall = func(rf raftlabguest.Raft, term, index int, b []byte) bool {",
 			"return rf.(*raftlabServer).rf.CondInstallSnapshot(term, index, b)", "}")
@@ -373,9 +370,18 @@ func (c *adaptedCode) classicGlue(year courseYear) []byte {
 		"READSNAPSHOT", restore,
 		"SNAPSHOT", snapshot,
 		"NEWDISK", create,
-		"FIELDS", strings.Join(fields, "\n"),
+		"FIELDS", c.formatApplyFields(),
 		"SERVICE", strings.Join(service, "\n"),
 	).Replace(text))
+}
+
+// formatApplyFields returns the elements of a literal of guest.Msg that copies the student's ApplyMsg m.
+func (c *adaptedCode) formatApplyFields() string {
+	var fields []string
+	for _, f := range slices.Sorted(maps.Keys(c.applyFields)) {
+		fields = append(fields, f+": "+c.applyFields[f]+",")
+	}
+	return strings.Join(fields, "\n")
 }
 
 // mapApplyFields returns Go expressions that read the standard fields of ApplyMsg, keyed by field name. In the

@@ -137,7 +137,7 @@ func (t *Tree) Hash() string {
 }
 
 // gluePath returns the path of the file that the grader adds to package raft to connect it to the simulator. The file
-// is for code that uses MIT's API of 2024 or earlier.
+// is for code that declares ApplyMsg itself, as in MIT's labs until early 2025.
 func (t *Tree) gluePath() string {
 	dir := strings.TrimPrefix(strings.TrimPrefix(t.Edition.Import, t.Module), "/")
 	return path.Join(dir, "raftlab_generated.go")

@@ -59,6 +59,7 @@ func findCourseYear(name string) (courseYear, bool) {
 type evidence struct {
 	imports           []string
 	declaresPersister bool     // the package declares type Persister
+	declaresApplyMsg  bool     // the package declares the struct ApplyMsg
 	takesOwnPersister bool     // Make takes a *Persister, and not a *tester.Persister
 	takesOwnApplyMsg  bool     // Make's last parameter is a chan ApplyMsg, and not a chan raftapi.ApplyMsg
 	noDisk            bool     // Make takes three parameters, and the last is a chan ApplyMsg
@@ -95,6 +96,7 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 	for _, s := range sources {
 		file := parseQuietly(s)
 		e.declaresPersister = e.declaresPersister || findType(file, persisterType) != nil
+		e.declaresApplyMsg = e.declaresApplyMsg || findTypeExpr[*ast.StructType](file, "ApplyMsg") != nil
 		e.indexOnly = e.indexOnly || isIndexOnly(findTypeExpr[*ast.StructType](file, "ApplyMsg"))
 		e.embeds = e.embeds || hasEmbeddedField(findTypeExpr[*ast.StructType](file, "Raft"))
 		for _, decl := range nodes.Funcs(file) {
