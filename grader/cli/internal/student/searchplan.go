@@ -11,9 +11,9 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// Work is measured in the servers' loop iterations (fuel), which are the same on every computer. A fast core does about
-// 100 million a second, in Raft and in services, and whether or not the code polls. The work of a run is estimated
-// from the grading's first run of the same test. So code that computes twice as much gets half as many runs.
+// Work is measured in the servers' loop iterations (fuel), which are the same on every computer. A core does 40 to 100
+// million a second. The work of a run is estimated from the grading's first run of the same test. So code that computes
+// twice as much gets half as many runs.
 const (
 	searchWork = 40e9  // the work of one search, without the race detector's
 	setupWork  = 300e3 // what the simulator adds to each run
