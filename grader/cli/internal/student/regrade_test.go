@@ -58,7 +58,7 @@ func TestFinalReportIgnoresTheLastFailures(t *testing.T) {
 		if len(g.lastFailures()) != 2 {
 			t.Fatalf("remembered %v, want a run of both tests", g.lastFailures())
 		}
-		if !asJSON && !regexp.MustCompile(`points  1\d\d\d`).MatchString(first) {
+		if !asJSON && !regexp.MustCompile(`points, lab raft  1\d\d\d`).MatchString(first) {
 			t.Errorf("the summary lacks the time since the command started:\n%s", first)
 		}
 
