@@ -181,7 +181,7 @@ func TestWatchGoesOnToNextPart(t *testing.T) {
 	term.await("Searching for rare bugs: ") // the key interrupts the search
 	term.press("n", "Changed at")
 	term.awaitGrading("n next part: persistence")
-	term.press("\x03", "Next: grade watch persistence") // Ctrl-C
+	term.press("\x03", "grade watch persistence") // Ctrl-C
 }
 
 func TestWatchLeadsThroughSteps(t *testing.T) {
