@@ -90,6 +90,9 @@ func (g *grading) summarize(p *grader.Program, res *grader.Result, r *evidence.R
 		}
 	}
 	s.find, s.isRace = g.firstFind(tests, hunts, r)
+	if s.isRace && len(res.Races()) > 0 {
+		s.find, s.isRace = "", false // the report already shows a race, with the command that lists them all
+	}
 	return s
 }
 
