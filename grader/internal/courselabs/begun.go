@@ -19,36 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/lab/courseyear"
 	"github.com/raftlab/raftlab/internal/source/nodes"
+	"github.com/raftlab/raftlab/labs"
 )
-
-// stubs describes the functions that the course leaves for the student to write in one package.
-type stubs struct {
-	pkg     string
-	methods []string
-	// only, if set, is the type whose methods count. The package's tester has methods of the same names.
-	only string
-	// hasClerk is set if the course provides a working type Clerk in some year.
-	hasClerk bool
-}
-
-// stubsOfLab lists the packages in which the work on each lab begins.
-var stubsOfLab = map[string][]stubs{
-	"raft":   {{pkg: "raft", methods: []string{"GetState", "RequestVote", "AppendEntries"}, only: "Raft"}},
-	"kvsrv":  {{pkg: "kvsrv", methods: []string{"Get", "Put"}}},
-	"kvlock": {{pkg: "lock", methods: []string{"Acquire", "Release"}}},
-	"kvraft": {
-		{pkg: "kvraft", methods: []string{"Get", "Put", "Append", "PutAppend", "DoOp"}},
-		{pkg: "rsm", methods: []string{"Submit"}, only: "RSM"},
-	},
-	"shardkv": {
-		{pkg: "shardmaster", methods: controllerMethods, hasClerk: true},
-		{pkg: "shardctrler", methods: controllerMethods, hasClerk: true},
-		{pkg: "shardkv", methods: []string{"Get", "Put", "PutAppend"}, hasClerk: true},
-		{pkg: "shardgrp", methods: []string{"Get", "Put", "DoOp"}},
-	},
-}
-
-var controllerMethods = []string{"Join", "Leave", "Move", "Query", "InitConfig", "ChangeConfigTo"}
 
 // serviceConstructors start no goroutine in the course's files, but do in almost every solution, whatever it calls its
 // RPC handlers.
@@ -89,9 +61,9 @@ func isBegun(checkout fs.FS, lab string, edition *submission.Edition) bool {
 	if err != nil {
 		return false // the package is above the folder
 	}
-	for _, s := range stubsOfLab[lab] {
-		for _, folder := range courseyear.Folders(s.pkg) {
-			if s.areWrittenIn(root, folder) || s.areWrittenIn(root, "*/"+folder) {
+	for _, s := range labs.StubsOf(lab) {
+		for _, folder := range courseyear.Folders(s.Package) {
+			if areWrittenIn(s, root, folder) || areWrittenIn(s, root, "*/"+folder) {
 				return true
 			}
 		}
@@ -100,7 +72,7 @@ func isBegun(checkout fs.FS, lab string, edition *submission.Edition) bool {
 }
 
 // areWrittenIn reports whether the student has worked on the stubs in the folders that match a pattern.
-func (s stubs) areWrittenIn(root fs.FS, pattern string) bool {
+func areWrittenIn(s labs.Stubs, root fs.FS, pattern string) bool {
 	names, _ := fs.Glob(root, pattern+"/[^._]*.go") // the pattern is valid, and skips the files that Go ignores
 	for _, name := range names {
 		if strings.HasSuffix(name, "_test.go") {
@@ -113,14 +85,14 @@ func (s stubs) areWrittenIn(root fs.FS, pattern string) bool {
 
 		// The course's files have no syntax errors, so an error shows that the student is editing the lab.
 		file, err := parser.ParseFile(token.NewFileSet(), name, src, parser.SkipObjectResolution)
-		if err != nil || slices.ContainsFunc(nodes.Funcs(file), s.isWritten) {
+		if err != nil || slices.ContainsFunc(nodes.Funcs(file), func(fn *ast.FuncDecl) bool { return isWritten(s, fn) }) {
 			return true
 		}
 	}
 	return false
 }
 
-func (s stubs) isWritten(fn *ast.FuncDecl) bool {
+func isWritten(s labs.Stubs, fn *ast.FuncDecl) bool {
 	if fn.Body == nil {
 		return false
 	}
@@ -132,10 +104,10 @@ func (s stubs) isWritten(fn *ast.FuncDecl) bool {
 	belongsTo := func(typeName string) bool {
 		return nodes.Any(fn.Recv, func(id *ast.Ident) bool { return id.Name == typeName })
 	}
-	if (s.only != "" && !belongsTo(s.only)) || (s.hasClerk && belongsTo("Clerk")) {
+	if (s.Only != "" && !belongsTo(s.Only)) || (s.HasClerk && belongsTo("Clerk")) {
 		return false
 	}
-	return slices.Contains(s.methods, fn.Name.Name) && nodes.Any(fn.Body, doesWork)
+	return slices.Contains(s.Methods, fn.Name.Name) && nodes.Any(fn.Body, doesWork)
 }
 
 // doesWork reports whether n is more than a stub contains.
