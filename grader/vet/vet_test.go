@@ -110,6 +110,8 @@ func TestPlantedBugsAreFound(t *testing.T) {
 		"old-votes-counted":          "staleterm",
 		"reply-shared-by-calls":      "replyreuse",
 		"return-without-unlock":      "missingunlock",
+		"snapshot-defers-lock":       "lockacross",
+		"term-loop-never-ends":       "busyloop",
 		// Bugs in the key/value services.
 		"answers-not-in-snapshot":        "rpcfields",
 		"applier-waits-for-gone-handler": "lockacross lockacross",
