@@ -79,7 +79,7 @@ func TestFinalHoldersAreOneEndOrACycle(t *testing.T) {
 		holders := traceOfLocks(steps...).FinalHolders(0)
 		for i, h := range holders {
 			next := holders[(i+1)%len(holders)]
-			if h.Waits == nil && len(holders) > 1 || h.Waits != nil && h.Waits.lock != next.Took.lock {
+			if (h.Waits == nil && len(holders) > 1) || (h.Waits != nil && h.Waits.lock != next.Took.lock) {
 				t.Errorf("seed %d: after %q, the holders %+v form no cycle", seed, steps, holders)
 			}
 		}
