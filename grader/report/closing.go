@@ -59,7 +59,8 @@ func (r *Report) formatClosingVerdict(c closing, room int) []string {
 	case more == "":
 	case text == "":
 		text = more
-	case strings.HasSuffix(text, ".") || strings.HasSuffix(text, "。"): // the summary is a whole sentence
+	case r.opts.Ending.Summary != "", strings.HasSuffix(text, "."), strings.HasSuffix(text, "。"):
+		// The summary is a whole sentence, or may end with a path or a command that the student copies.
 		text += r.localize(inParentheses(more))
 	default:
 		text += r.localize(wording.Comma) + more
