@@ -330,7 +330,8 @@ export class CheckoutSession {
     if (!this.tests.some(({ name }) => name === this.test)) this.chooseTest('');
     if (this.lab && (part === '' || this.lab.parts.some(({ name }) => name === part))) return;
     const { labs, lastBegun } = this.contents;
-    const lab = labs.find(({ name }) => name === lastBegun) ?? labs.find(({ parts }) => parts.length > 0) ?? labs[0]!;
+    const lab =
+      labs.find(({ name }) => name === lastBegun) ?? labs.find(({ parts }) => parts.length > 0) ?? labs[0]!;
     this.choose({ lab: lab.name, part: lab.parts[0]?.name ?? '' });
   }
 

@@ -89,8 +89,9 @@ function assertSameReport(shown: string, dir: string, ...args: string[]): void {
     text
       .replace(/^(── | {2}Lab \w+ of | {2}Graded on the reference Raft).*/gm, '')
       .replace(/^\S+ \(([\s\S]*?)\)\s+failed:/m, '$1')
-      .replace(/^Next( \((part|whole lab)\))?: grade( \d[A-D]| [a-z]+)?( --(lab|raft) \w+)*$/gm, (line) =>
-        verdict!.startsWith('PASSED') ? '' : line, // after a pass, only the command names the next part
+      .replace(
+        /^Next( \((part|whole lab)\))?: grade( \d[A-D]| [a-z]+)?( --(lab|raft) \w+)*$/gm,
+        (line) => (verdict!.startsWith('PASSED') ? '' : line), // after a pass, only the command names the next part
       )
       .replace(/^ *Next( \(\w+\))?: /gm, '')
       .match(/\S+/g)!
