@@ -55,7 +55,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`but the reply does not arrive`, `Old\[\d\]\[\d\] removed`, `in Fetch .*?kv.rf.Start\(Command\{Delete: args\}\)`,
 		}},
 		{"history-install-drops-data", "shardkv", "shards/second_group", 1, onlyFacts, []string{
-			`→ group 2 Move\{Step:"install".*? with "`, `len\(shards\[\d+\].Data\)=0`,
+			`→ group 2 Move\{Step:"install".*? with "`, `goes on without this value`, `decode\(r.Data, &data\)`,
 		}},
 		{"append-outside-the-log", "shardkv", "shards/snapshot", 1, "one-replica", []string{
 			`✗ .*?Data\[`, `Only server \d+ changes`, `in Do .*?\*reply = kv.client\(args\)`,
