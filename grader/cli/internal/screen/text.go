@@ -82,7 +82,8 @@ func (l line) format(part span, highlights []span) string {
 
 		from, to := max(at, part.from), min(at+len(text), part.to)
 		for _, h := range highlights {
-			if h.from, h.to = max(h.from, from), min(h.to, to); h.from < h.to {
+			h.from, h.to = max(h.from, from), min(h.to, to)
+			if h.from < h.to {
 				b.WriteString(l.plain[from:h.from] + reverseOn + l.plain[h.from:h.to] + reverseOff)
 				from = h.to
 			}
@@ -102,7 +103,8 @@ func formatBar(text string, columns int) string {
 	l := splitLines(" " + text + strings.Repeat(" ", columns))[0]
 	end, used := len(l.plain), 0
 	for i, r := range l.plain {
-		if used += wording.Width(string(r)); used > columns {
+		used += wording.Width(string(r))
+		if used > columns {
 			end = i
 			break
 		}

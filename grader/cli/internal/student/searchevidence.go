@@ -101,7 +101,7 @@ func (g *grading) recordOfRaces(ctx context.Context, p *grader.Program, runs []g
 	for _, run := range runs {
 		addRaceRun(&r, run)
 
-		// A default grading has the seed 1 too, and shows that failure itself.
+		// A default grading also runs seed 1, so it reports a failure of that seed itself.
 		test := run.Part + "/" + run.Test
 		if !run.Failed || run.Seed == 1 || isRepeated[test] {
 			continue

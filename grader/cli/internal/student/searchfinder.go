@@ -125,7 +125,7 @@ func (fd *finder) trySeedsInOrder(ctx context.Context, task searchTask, clean *e
 		return fd.explainSeeds(ctx, failed, task.first)
 	}
 
-	// Which failure is to be fixed first would depend on where the task begins and ends. So take one seed at a time.
+	// Take one seed at a time, so that the reported failure doesn't depend on how the seeds are split into tasks.
 	for i := range task.count {
 		found, err := fd.trySeedsInOrder(ctx, searchTask{task.method, task.series, task.first + uint64(i), 1}, clean)
 		if found != nil || err != nil {
