@@ -105,8 +105,8 @@
 <!-- The whole window accepts a drop. Otherwise, the browser would leave the page after a near miss. -->
 <svelte:window ondragover={onDragOver} ondragleave={() => (dragging = false)} ondrop={onDrop} />
 
-<div class="checkout" class:opened={source} bind:this={root}>
-  <div class="drop" class:dragging>
+<div class={['checkout', { opened: source }]} bind:this={root}>
+  <div class={['drop', { dragging }]}>
     <div>
       <p class="invitation">{m.drop}</p>
       <p class="privacy">{m.privacy}</p>
@@ -118,7 +118,7 @@
           {m.reopen(remembered.name)}
         </button>
       {/if}
-      <button type="button" class="btn" class:main={!source && !remembered} onclick={chooseFolder}>
+      <button type="button" class={['btn', { main: !source && !remembered }]} onclick={chooseFolder}>
         {m.chooseFolder}
       </button>
       <button type="button" class="btn" onclick={() => archiveInput.click()}>{m.chooseArchive}</button>

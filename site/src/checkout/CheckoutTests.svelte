@@ -97,8 +97,7 @@
 {/if}
 
 <div
-  class="results"
-  class:tall={contents}
+  class={['results', { tall: contents }]}
   data-busy={session.busy}
   data-reading={session.looksForEdits}
   bind:this={results}
@@ -138,7 +137,7 @@
       {/if}
     {/if}
 
-    <p class="remark" class:sr-only={report && !session.busy}>
+    <p class={['remark', { 'sr-only': report && !session.busy }]}>
       {status}{session.busy ? '…' : ''}
     </p>
     {#if session.busy}

@@ -137,7 +137,7 @@
 </script>
 
 {#if verdict}
-  {@const { result } = verdict}
+  {const { result } = $derived(verdict)}
   <Announce
     text={spokenSentences(lang, countLabel(m, result), result.status === 'not graded' && m.notGraded)}
     isVerdict
@@ -147,8 +147,8 @@
 {#if standing === 'edited'}
   <p class="remark edited">{m.stale}</p>
 {:else if verdict && standing === 'current'}
-  {@const { result } = verdict}
-  {@const ranParts = session.lastSelection?.parts ?? []}
+  {const { result } = $derived(verdict)}
+  {const ranParts = $derived(session.lastSelection?.parts ?? [])}
   <div class="strip verdict" data-status={result.status}>
     <h2>{countLabel(m, result)}</h2>
     {#if stoppedEarly(result)}
@@ -198,7 +198,7 @@
     />
   {:else if tab === 'prints'}
     {#key run}
-      {@const shown = { name, index, outcome: outcomes[index]! }}
+      {const shown = $derived({ name, index, outcome: outcomes[index]! })}
       <div class="prints">
         {#if program}
           <RunLog {lang} source={logOfRun(program, shown, { lang, shownFailure: withCause })} />

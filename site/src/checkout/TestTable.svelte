@@ -17,9 +17,9 @@
 
 <ul>
   {#each session.tests as { name, mitName, extra, title } (name)}
-    {@const row = session.rowOf(name)}
-    {@const earlier = session.earlierRowOf(name)}
-    {@const failure = row && session.grading.outcomes[row.failedRun]?.failure}
+    {const row = $derived(session.rowOf(name))}
+    {const earlier = $derived(session.earlierRowOf(name))}
+    {const failure = $derived(row && session.grading.outcomes[row.failedRun]?.failure)}
     <li data-test={name} data-status={row?.status}>
       <span class="mark">
         {#if row}

@@ -282,7 +282,7 @@
           <p class="kind">{m.rule} · {m.paper(clinicCase.section)}</p>
           <p><strong>{@html renderInlineMarkdown(clinicCase.rule[lang])}</strong></p>
           {#if wasRepaired}
-            {@const fix = clinicCase.fixes.find((f) => f.correct)!}
+            {const fix = $derived(clinicCase.fixes.find((f) => f.correct)!)}
             <p class="answer"><b>{m.oneRepair}</b>{@html renderInlineMarkdown(fix.why[lang])}</p>
             <pre class="fix"><code>{reindent(fix.code)}</code></pre>
           {/if}

@@ -57,8 +57,8 @@
   <p>{m.moment}</p>
   <ol>
     {#each study.events as event, i (i)}
-      {@const isAnswer = i === study.answer}
-      <li class:right={found && isAnswer} class:wrong={tried.includes(i)}>
+      {const isAnswer = $derived(i === study.answer)}
+      <li class={{ right: found && isAnswer, wrong: tried.includes(i) }}>
         <button type="button" class="event" aria-expanded={open === i} onclick={() => toggle(i)}>
           <span class="time">{Math.round(event.time / 1e6)} ms</span>
           <span>

@@ -224,12 +224,11 @@
         <FailureView {lang} failure={bareFailure(ownFailure)} searching />
       </div>
     {:else if result?.verdict.failed}
-      {@const { headline } = result.verdict}
-      {@const { part, name: test, failure } = result.verdict.failed}
+      {const { headline } = $derived(result.verdict)}
+      {const { part, name: test, failure } = $derived(result.verdict.failed)}
       <Announce text={spokenFailure(lang, headline[lang], inEditor(failure).opening)} isVerdict />
       <div
-        class="card"
-        class:wrong={isCurrent}
+        class={['card', { wrong: isCurrent }]}
         data-verdict={isCurrent ? 'failed' : 'edited'}
         {@attach scrollIntoView}
       >
@@ -263,7 +262,7 @@
       {/if}
     {:else if ownFailure && grading.verdict && !grading.phase}
       <!-- An edit has stopped the search for the cause. The learner still needs the failure. -->
-      <div class="card" class:wrong={isCurrent} data-verdict={isCurrent ? 'unexplained' : 'edited'}>
+      <div class={['card', { wrong: isCurrent }]} data-verdict={isCurrent ? 'unexplained' : 'edited'}>
         {#if isCurrent}
           <h2>{m.stillFails}</h2>
         {:else}
@@ -276,7 +275,7 @@
 </EditorPane>
 
 {#snippet prints(lines: Print[])}
-  {@const title = reportMessages(lang).prints}
+  {const title = $derived(reportMessages(lang).prints)}
   <details open>
     <summary>{title}</summary>
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -289,7 +288,7 @@
 {/snippet}
 
 {#snippet logButton({ program, run }: CheckedRepair)}
-  {@const source = logOfRun(program, run, { lang, onlyFile: { path: file, name: clinicCase.file } })}
+  {const source = $derived(logOfRun(program, run, { lang, onlyFile: { path: file, name: clinicCase.file } }))}
   <div class="actions"><LogButton {lang} {source} /></div>
 {/snippet}
 

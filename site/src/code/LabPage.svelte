@@ -674,7 +674,7 @@
           </p>
         {/if}
         {#if notice}
-          <p class="told notice" class:bad={notice.bad}>
+          <p class={['told notice', { bad: notice.bad }]}>
             {notice.text}
             {#if notice.action}
               <button class="link" onclick={notice.action[1]}>{notice.action[0]}</button>
@@ -685,7 +685,7 @@
           </p>
         {/if}
         {#if project.cannotSave}
-          {@const warning = project.saveStatus === 'failed' ? m.notSaved : m.newerPage}
+          {const warning = $derived(project.saveStatus === 'failed' ? m.notSaved : m.newerPage)}
           <p class="told bad">{warning}</p>
           <Announce text={warning} />
         {/if}
@@ -802,7 +802,7 @@
     <a href={licences} title={workerPool && m.goRelease(workerPool.goVersion)}>{m.licences}</a>
   </EditorMenu>
   {#if comparing}
-    {@const name = project.activeFile}
+    {const name = $derived(project.activeFile)}
     <SkeletonComparison
       {lang}
       {name}

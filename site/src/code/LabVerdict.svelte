@@ -103,7 +103,7 @@
 </script>
 
 {#if huntResult?.found}
-  {@const { found } = huntResult}
+  {const { found } = $derived(huntResult)}
   <details>
     <summary>{m.huntFound(found.scenario, found.actionsBefore, found.actions)}</summary>
     <pre class="script">{found.script.replace(/^#.*\n+/gm, '')}</pre>
@@ -114,22 +114,24 @@
 {/if}
 <div>
   {#if verdict}
-    {@const { result } = verdict}
-    {@const count = countLabel(m, result)}
-    {@const changed = testChanges.fixed + testChanges.broke > 0}
-    {@const better = testChanges.fixed > 0 && testChanges.broke === 0}
-    {@const ungraded = result.status === 'not graded'}
-    {@const hasPoints = result.max > 0 && !ungraded && !stopped}
-    {@const oneRun = result.seeds === 1 && result.parts.flatMap((p) => p.tests).length === 1}
-    {@const notes = [
-      ungraded && m.notGraded,
-      changed && count,
-      expanded && hasPoints && m.points(formatPoints(result.points), formatPoints(result.max)),
-      warningCount > 0 && m.warnings(warningCount),
-      result.raft === 'reference' && m.onCore,
-      result.status === 'passed' && oneRun && m.oneRun,
-      result.status === 'failed' && review === undefined && m.listingProblems,
-    ].filter(Boolean)}
+    {const { result } = $derived(verdict)}
+    {const count = $derived(countLabel(m, result))}
+    {const changed = $derived(testChanges.fixed + testChanges.broke > 0)}
+    {const better = $derived(testChanges.fixed > 0 && testChanges.broke === 0)}
+    {const ungraded = $derived(result.status === 'not graded')}
+    {const hasPoints = $derived(result.max > 0 && !ungraded && !stopped)}
+    {const oneRun = $derived(result.seeds === 1 && result.parts.flatMap((p) => p.tests).length === 1)}
+    {const notes = $derived(
+      [
+        ungraded && m.notGraded,
+        changed && count,
+        expanded && hasPoints && m.points(formatPoints(result.points), formatPoints(result.max)),
+        warningCount > 0 && m.warnings(warningCount),
+        result.raft === 'reference' && m.onCore,
+        result.status === 'passed' && oneRun && m.oneRun,
+        result.status === 'failed' && review === undefined && m.listingProblems,
+      ].filter(Boolean),
+    )}
     <Announce
       text={spokenSentences(
         lang,
@@ -140,9 +142,13 @@
       isVerdict
     />
     <div
-      class="card verdict"
-      class:passed={!stale && result.status === 'passed'}
-      class:wrong={!stale && result.status === 'failed' && !better}
+      class={[
+        'card verdict',
+        {
+          passed: !stale && result.status === 'passed',
+          wrong: !stale && result.status === 'failed' && !better,
+        },
+      ]}
       data-status={stale ? undefined : result.status}
     >
       <div class="head">
@@ -197,7 +203,7 @@
   {#if huntResult || stopped}
     <!-- A random scenario or a stopped grading earns no points, so there is no submission to save. -->
   {:else if verdict && subject?.files}
-    {@const { files } = subject}
+    {const { files } = $derived(subject)}
     <p class="actions">
       <button
         title={m.submissionTitle}

@@ -61,7 +61,7 @@
       oninput={() => (error = undefined)}
     >
   </label>
-  <p id={uid} class:error>{error ?? m.nameKeys}</p>
+  <p id={uid} class={{ error }}>{error ?? m.nameKeys}</p>
 </form>
 
 <style>

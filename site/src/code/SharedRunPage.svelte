@@ -169,7 +169,7 @@
   <Announce text={notice} />
 {/if}
 {#if run}
-  {@const { header, history, model } = run}
+  {const { header, history, model } = $derived(run)}
   <p class="about">
     <strong>{heading}</strong>{#if hash}
       <small title={m.hashTitle}>{m.hash} <code>{hash.slice(0, 16)}</code></small>

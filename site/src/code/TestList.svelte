@@ -111,8 +111,8 @@
   <summary>{m.allTests}{shownRow ? m.showing(shownRow.name) : ''}</summary>
   <ul>
     {#each rows as row (row.name)}
-      {@const { status } = row}
-      {@const isEarlier = stale && hasOutcome(row)}
+      {const { status } = $derived(row)}
+      {const isEarlier = $derived(stale && hasOutcome(row))}
       <li data-test={row.name} data-status={isEarlier ? undefined : status}>
         <span class="mark {isEarlier ? 'earlier' : status}">
           {isEarlier ? m.earlier(statusLabel(m, row)) : statusLabel(m, row)}
@@ -131,7 +131,7 @@
         {/if}
         <span class="title">{titles.get(row.name)}</span>
         {#if showsPoints && row.result?.max}
-          {@const points = status === 'ungraded' ? '?' : formatPoints(row.result.points)}
+          {const points = $derived(status === 'ungraded' ? '?' : formatPoints(row.result.points))}
           <span>{m.pointsPart(points, formatPoints(row.result.max))}</span>
         {/if}
       </li>

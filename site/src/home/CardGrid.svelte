@@ -30,8 +30,10 @@
 
 <ol class="cards" data-ready={ready || undefined}>
   {#each cards as card (card.href)}
-    {@const { href, label, title, about, time, ids } = card}
-    {@const done = ready ? ids.filter((id) => finished.has(card) || storedProgress.done.has(id)).length : 0}
+    {const { href, label, title, about, time, ids } = $derived(card)}
+    {const done = $derived(
+      ready ? ids.filter((id) => finished.has(card) || storedProgress.done.has(id)).length : 0,
+    )}
     <li>
       <a class="card" {href} data-done={ready ? done : undefined}>
         <span class="top">

@@ -35,8 +35,8 @@
 <CardGrid {lang} cards={[{ ...curriculum[0]!, about: m.aboutArticle }]} />
 <ol class="chapters" data-ready={learner.ready || undefined}>
   {#each chapters as c, i (c.title)}
-    {@const isCurrent = c.rows.some((row) => next && row.items.includes(next))}
-    {@const cardRow = c.rows.find((row) => row.items[0]!.kind === 'lesson')}
+    {const isCurrent = $derived(c.rows.some((row) => next && row.items.includes(next)))}
+    {const cardRow = $derived(c.rows.find((row) => row.items[0]!.kind === 'lesson'))}
     <li class={TONES[i]} aria-current={isCurrent ? 'step' : undefined}>
       <span class="cell" aria-hidden="true">{i + 1}</span>
       <div class="head">

@@ -32,7 +32,7 @@
     <a href={target.href}>{learner.isReading ? m.readOn : target.title} →</a>
     <small>{learner.isReading ? target.title : m.aboutArticle}</small>
   {:else}
-    {@const left = target.ids.filter((id) => !learner.done.has(id)).length}
+    {const left = $derived(target.ids.filter((id) => !learner.done.has(id)).length)}
     <a href={target.href}>{m.go(target.label)} →</a>
     <small>{target.title}{target.kind === 'lesson' ? m.left(left, target.ids.length) : ''}</small>
   {/if}

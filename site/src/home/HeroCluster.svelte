@@ -68,15 +68,19 @@
   }
 </script>
 
-<div class="ring t{termColourIndex(servers[leader]?.term ?? 0)}" class:led={leader >= 0}>
+<div class={[`ring t${termColourIndex(servers[leader]?.term ?? 0)}`, { led: leader >= 0 }]}>
   <div class="water"></div>
   <svg viewBox="{-SIZE / 2} {-SIZE / 2} {SIZE} {SIZE}" aria-hidden="true">
     {#each links as link (link)}
-      {@const [a, b] = [pointOnLink(link, 0), pointOnLink(link, 1)]}
+      {const [a, b] = $derived([pointOnLink(link, 0), pointOnLink(link, 1)])}
       <path
-        class="link"
-        class:busy={link.from === leader || link.to === leader}
-        class:dead={!servers[link.from]!.up || !servers[link.to]!.up}
+        class={[
+          'link',
+          {
+            busy: link.from === leader || link.to === leader,
+            dead: !servers[link.from]!.up || !servers[link.to]!.up,
+          },
+        ]}
         d="M{a.x} {a.y}L{b.x} {b.y}"
       />
     {/each}
@@ -102,7 +106,7 @@
       </g>
     {/each}
     {#each frame.flights as { flight, part } (flight.id)}
-      {@const [head, tail] = [pointOnLink(flight, part), pointOnLink(flight, part - 0.25)]}
+      {const [head, tail] = $derived([pointOnLink(flight, part), pointOnLink(flight, part - 0.25)])}
       <g transform="translate({head.x} {head.y})">
         <MessageIcon
           m={playerText}
@@ -117,7 +121,7 @@
   </svg>
   {#if onpress}
     {#each positions as { x, y }, i (i)}
-      {@const label = (servers[i]!.up ? m.crash : m.restart)(`S${i}`)}
+      {const label = $derived((servers[i]!.up ? m.crash : m.restart)(`S${i}`))}
       <button
         type="button"
         aria-label={label}

@@ -27,7 +27,7 @@
 
 <ol class="step-chapters" data-ready={learner.ready || undefined}>
   {#each chapters as chapter, i (i)}
-    {@const done = chapter.filter((item) => finished.has(item)).length}
+    {const done = $derived(chapter.filter((item) => finished.has(item)).length)}
     <li>
       <div>
         <p class="number">
@@ -41,10 +41,10 @@
       </div>
       <ol class="steps">
         {#each chapter as item (item.name)}
-          {@const isExam = item.kind === 'exam'}
-          {@const isDone = finished.has(item)}
+          {const isExam = $derived(item.kind === 'exam')}
+          {const isDone = $derived(finished.has(item))}
           <li>
-            <a href={item.href} class:done={isDone} aria-current={item === next ? 'step' : undefined}>
+            <a href={item.href} class={{ done: isDone }} aria-current={item === next ? 'step' : undefined}>
               <span class="cell" aria-hidden="true">{isDone ? '✓' : isExam ? '★' : item.exerciseNumber}</span>
               <span class="sr-only">{isExam ? '' : item.label}</span>
               {isExam ? m.examOn(item.title) : item.title}

@@ -256,11 +256,10 @@
   <span class="invitation">{m.interfere}</span>
 {/snippet}
 
+<!-- svelte-ignore a11y_no_noninteractive_element_interactions (the handlers only observe the controls inside) -->
 <figure
   bind:this={root}
-  class="live not-content"
-  class:narrating={!story.interrupted}
-  class:unsafe={hasSwitch && showsVariant}
+  class={['live not-content', { narrating: !story.interrupted, unsafe: hasSwitch && showsVariant }]}
   data-cluster={story.ready ? 'on' : undefined}
   data-playing={story.playing || running || undefined}
   onkeydowncapture={onKey}
@@ -299,11 +298,11 @@
   </div>
   <!-- The keyboard uses "Back" and "Next". A small window hides a finished sentence, which would lose the focus. -->
   {#each [false, true] as isVariant (isVariant)}
-    {@const isShown = isVariant === showsVariant}
+    {const isShown = $derived(isVariant === showsVariant)}
     <!-- The list that isn't shown keeps its room, so that the figure's height stays the same. -->
     <ol inert={!isShown}>
       {#each sentencesOf(text, isVariant) as sentence, i (i)}
-        <li class:differs={isVariant && i >= figure.shared}>
+        <li class={{ differs: isVariant && i >= figure.shared }}>
           <button
             type="button"
             data-step={i + 1}

@@ -197,8 +197,8 @@
       </thead>
       <tbody>
         {#each series as s, i (nameOf(s))}
-          {@const f = computeStatistics(s.times)}
-          {@const p = PAPER_RESULTS.find((q) => q.min === s.min && q.max === s.max)?.figures}
+          {const f = $derived(computeStatistics(s.times))}
+          {const p = $derived(PAPER_RESULTS.find((q) => q.min === s.min && q.max === s.max)?.figures)}
           <tr>
             <th scope="row">
               <svg viewBox="0 0 30 8" width="30" height="8" aria-hidden="true">

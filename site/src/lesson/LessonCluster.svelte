@@ -172,7 +172,7 @@
 <svelte:document onpointerover={highlightMentionedNodes} onfocusin={highlightMentionedNodes} />
 
 {#if solvedTask}
-  {@const { title, text } = solvedTask.won}
+  {const { title, text } = $derived(solvedTask.won)}
   <Announce text="{title[lang]}{playerMessages(lang).stop} {plainText(text[lang])}" isVerdict />
 {/if}
 
@@ -205,10 +205,10 @@
 {/snippet}
 
 <div
-  class="lesson-stage not-content"
-  class:narrating
-  class:calm={lesson.calm}
-  class:plain={ready && lessonState.minimalControls}
+  class={[
+    'lesson-stage not-content',
+    { narrating, calm: lesson.calm, plain: ready && lessonState.minimalControls },
+  ]}
   role="group"
   aria-label={m.cluster}
   data-pagefind-ignore

@@ -340,9 +340,11 @@
       <li>
         <a
           href={pageHash(i)}
-          class:optional={s.tasks.length > 0 && s.required.length === 0}
-          class:done={isDone(i)}
-          class:open={ready && pageIndex === i}
+          class={{
+            optional: s.tasks.length > 0 && s.required.length === 0,
+            done: isDone(i),
+            open: ready && pageIndex === i,
+          }}
           aria-current={ready && pageIndex === i ? 'step' : undefined}
           aria-label="{s.title}{isDone(i) ? ` ✓` : ''}"
           title={s.title}
@@ -355,8 +357,7 @@
     {/each}
   </ol>
   <a
-    class="step next"
-    class:now={storyUnfinished && !reminder}
+    class={['step next', { now: storyUnfinished && !reminder }]}
     href={pageIndex < pages.length - 1 ? pageHash(pageIndex + 1) : nextHref}
     onclick={(e) => {
       if (next()) e.preventDefault();

@@ -98,10 +98,12 @@
 >
   <ol>
     {#each sentences as text, i (i)}
-      {@const prediction = i <= playedCount && !story?.interrupted ? story?.sentences[i]?.expect : undefined}
-      <li class:untold={i >= revealedCount && !prediction}>
+      {const prediction = $derived(
+        i <= playedCount && !story?.interrupted ? story?.sentences[i]?.expect : undefined,
+      )}
+      <li class={{ untold: i >= revealedCount && !prediction }}>
         {#if prediction}
-          {@const chosen = story?.predictions[i]}
+          {const chosen = $derived(story?.predictions[i])}
           <Prediction
             {prediction}
             {lang}
@@ -113,8 +115,7 @@
         {/if}
         <button
           type="button"
-          class="sentence"
-          class:untold={i >= revealedCount}
+          class={['sentence', { untold: i >= revealedCount }]}
           aria-current={i === current ? 'step' : undefined}
           onclick={() => story?.playSentence(i)}
         >

@@ -65,7 +65,7 @@
       aria-label={m.open}
     >
   </div>
-  <p class="imported" class:bad={importFailed}>{importMessage}</p>
+  <p class={['imported', { bad: importFailed }]}>{importMessage}</p>
   {#if resumePath}
     <p><a href={href(lang, resumePath)}>{m.resume}</a></p>
   {/if}

@@ -100,8 +100,7 @@
 </script>
 
 <section
-  class="question not-content"
-  class:done
+  class={['question not-content', { done }]}
   aria-labelledby="question-{question.id}"
   data-question={question.id}
   data-order={order.join()}
@@ -120,12 +119,10 @@
         <p class="quiet">{m.pickAll}</p>
       {/if}
       {#each order as i (i)}
-        {@const c = question.choices[i]!}
+        {const c = $derived(question.choices[i]!)}
         <div
-          class="choice"
+          class={['choice', { right: submitted?.[i] && c.correct, wrong: submitted?.[i] && !c.correct }]}
           data-correct={c.correct || undefined}
-          class:right={submitted?.[i] && c.correct}
-          class:wrong={submitted?.[i] && !c.correct}
         >
           <label>
             <input

@@ -9,7 +9,7 @@
 </script>
 
 {#if storedProgress.storageError}
-  {@const warning = lessonMessages(lang).notKept[storedProgress.storageError]}
+  {const warning = $derived(lessonMessages(lang).notKept[storedProgress.storageError])}
   <p>{warning}</p>
   <Announce text={warning} />
 {/if}

@@ -110,11 +110,8 @@
 
 <section
   bind:this={box}
-  class="task not-content"
+  class={['task not-content', { done, mine: active, challenge: task.challenge }]}
   tabindex="-1"
-  class:done
-  class:mine={active}
-  class:challenge={task.challenge}
   aria-labelledby="task-{task.id}"
   data-task={task.id}
   data-ready={ready || undefined}
@@ -141,10 +138,9 @@
     {#if !task.challenge}
       <ol class="steps">
         {#each subgoals as s, i (i)}
-          {@const setting = settingOf(s)}
+          {const setting = $derived(settingOf(s))}
           <li
-            class:on={i < completed}
-            class:next={active && i === completed}
+            class={{ on: i < completed, next: active && i === completed }}
             aria-current={active && i === completed ? 'step' : undefined}
           >
             <span class="sign" aria-hidden="true"
@@ -155,7 +151,7 @@
               <span class="sr-only">({m.stepDone})</span>
             {/if}
             {#if setting && active && lessonState.session}
-              {@const { servers } = lessonState.session.model}
+              {const { servers } = $derived(lessonState.session.model)}
               {#if hasControl(s, servers)}
                 <TaskControl
                   {setting}
@@ -201,7 +197,7 @@
       <Announce text={m.stuck} />
     {/if}
     {#if active && lessonState.waitProgress}
-      {@const { done: waited, all } = lessonState.waitProgress}
+      {const { done: waited, all } = $derived(lessonState.waitProgress)}
       <p class="waiting">
         <!-- Some screen readers announce each change of a progress bar. -->
         <label
@@ -273,7 +269,7 @@
     <p class="quiet">{m.solving}</p>
   {/if}
   {#if active && lessonState.solutionError}
-    {@const text = m.solutionFailed(playgroundText.refusals[lessonState.solutionError])}
+    {const text = $derived(m.solutionFailed(playgroundText.refusals[lessonState.solutionError]))}
     <p>{text}</p>
     <Announce {text} />
   {/if}

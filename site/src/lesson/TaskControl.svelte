@@ -36,7 +36,7 @@
   }
 </script>
 
-<label class="control" class:slider={scale.length > 0}>
+<label class={['control', { slider: scale.length > 0 }]}>
   <span>{text}</span>
   {#if scale.length > 0}
     <input

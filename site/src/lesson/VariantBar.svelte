@@ -23,7 +23,7 @@
   const remark = $derived(hasEnded ? variant.outcome : hints[Number(isActive)]!);
 </script>
 
-<div class="variant" class:off={hasSwitch && isActive} class:ended={hasEnded}>
+<div class={['variant', { off: hasSwitch && isActive, ended: hasEnded }]}>
   {#if hasSwitch}
     <button type="button" class="choice" role="switch" aria-checked={!isActive} onclick={ontoggle}>
       <span class="track" aria-hidden="true">{isActive ? m.off : m.on}</span>

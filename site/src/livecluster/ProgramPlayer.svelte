@@ -285,7 +285,7 @@
 </script>
 
 {#snippet sourceLink(step: number)}
-  {@const main = model.highlightAt(step)?.main}
+  {const main = $derived(model.highlightAt(step)?.main)}
   {#if main}
     <button type="button" class="link mono-link" onclick={() => goToRecord(step, '', true)}>
       {main.file}:{main.from}
@@ -310,7 +310,7 @@
 {/snippet}
 
 {#snippet scenarioCaption()}
-  {@const { pendingPrompt, scenario, interactive } = runner!}
+  {const { pendingPrompt, scenario, interactive } = $derived(runner!)}
   {#if pendingPrompt}
     <ScenarioPrompt {tell} kind="question" text={runner!.resolveAliases(pendingPrompt.text[lang])}>
       <button type="button" class="now" onclick={acceptPrompt}>
@@ -385,9 +385,9 @@
   />
 {/snippet}
 
+<!-- svelte-ignore a11y_no_noninteractive_element_interactions (the handlers only observe the controls inside) -->
 <div
-  class="program-stage"
-  class:calm={controlsHidden}
+  class={['program-stage', { calm: controlsHidden }]}
   onclickcapture={noteInteraction}
   onkeydowncapture={noteInteraction}
   role="group"
@@ -399,7 +399,7 @@
 >
   <div class="notes">
     {#if difference}
-      {@const { t, old, now, step } = difference}
+      {const { t, old, now, step } = $derived(difference)}
       <p class="difference">
         <b>{m.differs((t / 1e9).toFixed(3))}</b>
         {old && m.gone(old)}

@@ -106,15 +106,17 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol bind:this={list} tabindex="0" aria-label={m.history}>
     {#each rows as { o, hidden } (o.id)}
-      {@const open = !showsResult(o)}
-      {@const violating = model.violatingOperations.has(o.id)}
+      {const open = $derived(!showsResult(o))}
+      {const violating = $derived(model.violatingOperations.has(o.id))}
       {#if hidden > 0 && model.violatingOperations.size > 0}
         <li class="hidden">⋮ {m.hidden(hidden)}</li>
       {/if}
       <li
-        class:broken={failedOperationIds.has(o.id)}
-        class:witness={violating}
-        class:quiet={model.violatingOperations.size > 0 && !violating}
+        class={{
+          broken: failedOperationIds.has(o.id),
+          witness: violating,
+          quiet: model.violatingOperations.size > 0 && !violating,
+        }}
         data-operation={o.id}
       >
         <button type="button" onclick={() => ongo(open ? o.from : o.to)}>
@@ -140,7 +142,7 @@
           >
           <span class="bar" aria-hidden="true"
             ><i
-              class:open={o.to >= at}
+              class={{ open: o.to >= at }}
               style:inset-inline-start="{percent(o.invoked)}%"
               style:width="max(3px, {percent(open ? Math.max(t, o.invoked) : o.returned) -
                 percent(o.invoked)}%)"

@@ -347,7 +347,7 @@
   onpointermove={drag ? (e) => gestures.move(e) : undefined}
 />
 
-<div class="stage" class:still={reducedMotion} bind:contentRect={containerRect}>
+<div class={['stage', { still: reducedMotion }]} bind:contentRect={containerRect}>
   {#if width > 0 && height > 0}
     <DeferredRender>
       <svg
@@ -361,7 +361,7 @@
       >
         <NetworkView {layout} {servers} {links}>
           {#each layout.groupAreas as area, i (i)}
-            {@const number = groupNumber(i, model.run?.shards)}
+            {const number = $derived(groupNumber(i, model.run?.shards))}
             <ServerGroup {m} {area} {number} shardState={model.run?.shardsBefore(cluster.at)} />
           {/each}
         </NetworkView>
@@ -371,16 +371,20 @@
         {/each}
 
         {#each cluster.nodes as n, i (i)}
-          {@const p = layout.positions[i]!}
-          {@const actor = scenery.actors?.[i]}
+          {const p = $derived(layout.positions[i]!)}
+          {const actor = $derived(scenery.actors?.[i])}
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
           <g
-            class="node"
-            class:client={i >= servers}
-            class:down={i < servers && !n.up}
-            class:leader={n.up && n.role === Role.Leader}
-            class:candidate={n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate)}
-            class:selected={selected === i}
+            class={[
+              'node',
+              {
+                client: i >= servers,
+                down: i < servers && !n.up,
+                leader: n.up && n.role === Role.Leader,
+                candidate: n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate),
+                selected: selected === i,
+              },
+            ]}
             data-node={i}
             data-name={nodeName(model, i)}
             style:transform="translate({p.x}px, {p.y}px)"
@@ -433,13 +437,11 @@
             </g>
           {/each}
           {#each cluster.flights.values() as f (f.id)}
-            {@const p = locateMessage(f)}
-            {@const labelled = spotlight?.messages.some((s) => s.id === f.id) ?? false}
+            {const p = $derived(locateMessage(f))}
+            {const labelled = $derived(spotlight?.messages.some((s) => s.id === f.id) ?? false)}
             <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
             <g
-              class="message"
-              class:selected={selectedMessage === f.id}
-              class:aside={fadesMessages && !labelled}
+              class={['message', { selected: selectedMessage === f.id, aside: fadesMessages && !labelled }]}
               transform="translate({p.at.x} {p.at.y})"
               data-message={f.id}
               role="button"

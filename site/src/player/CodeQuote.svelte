@@ -38,8 +38,8 @@
     <div class="quiet">{quote.title[lang]}</div>
   {/if}
   {#each blocks as lines, i (i)}
-    {@const { file, line, function: name, text, note } = lines.find((l) => l.isPlace) ?? lines[0]!}
-    {@const alsoRan = lines.flatMap((l) => l.alsoRan ?? [])}
+    {const { file, line, function: name, text, note } = $derived(lines.find((l) => l.isPlace) ?? lines[0]!)}
+    {const alsoRan = $derived(lines.flatMap((l) => l.alsoRan ?? []))}
     <div class="where">
       <SourcePlace {file} {line} {ongo} />{name ? reportMessages(lang).inFunction(name) : ''}
       {text ? '' : note?.[lang]}
@@ -53,18 +53,13 @@
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <div class="listing" tabindex="0" role="group" aria-label={reportMessages(lang).quotedCode}>
         {#each lines as l, j (j)}
-          <div
-            class="quoted"
-            class:is-place={l.isPlace}
-            class:panics={l.panics}
-            data-place="{l.file}:{l.line}"
-          >
+          <div class={['quoted', { 'is-place': l.isPlace, panics: l.panics }]} data-place="{l.file}:{l.line}">
             <!-- Without a role, these texts would belong to the group, whose role Orca then repeats after each one. -->
             <span class="number" role="paragraph">{markOf(l)}{l.line}</span>
             <span class="statement" role="paragraph">
               <code>{l.text}</code>
               {#if l.note}
-                <span class:quiet={!l.isPlace}>{l.note[lang]}</span>
+                <span class={{ quiet: !l.isPlace }}>{l.note[lang]}</span>
               {/if}
             </span>
           </div>

@@ -45,7 +45,7 @@
   </thead>
   <tbody>
     {#each encoding.rows ?? [] as row, i (i)}
-      <tr class:differs={row.differs}>
+      <tr class={{ differs: row.differs }}>
         <th scope="row">
           {i + 1}
           {#if row.differs}

@@ -122,9 +122,9 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol bind:this={list} tabindex="0" aria-label={m.events}>
     {#each listedRecords as i (i)}
-      {@const r = model.record(i)!}
-      {@const mark = model.markAt(i)}
-      <li class:future={i >= at}>
+      {const r = $derived(model.record(i)!)}
+      {const mark = $derived(model.markAt(i))}
+      <li class={{ future: i >= at }}>
         <button
           type="button"
           aria-current={i === currentRecord ? 'step' : undefined}

@@ -31,7 +31,7 @@
 
 <ol class="chain">
   {#each steps as s, i (i)}
-    <li class:is-cause={s.isCause}>
+    <li class={{ 'is-cause': s.isCause }}>
       <button type="button" aria-current={s === current ? 'step' : undefined} onclick={() => go(s)}>
         <small>{(s.time / 1e9).toFixed(3)} s</small>
         <TimelineEventText {lang} step={s} />

@@ -118,7 +118,7 @@
 <!-- The cause, or one of several mistakes. These all look alike, because the run doesn't show which is the cause. -->
 {#snippet finding({ cause, missing, code = [], line }: Finding, number: number)}
   {#if cause?.what || cause?.omission || code.length > 0}
-    <div class="cause" class:proven={opening.proven} class:further={number > 1}>
+    <div class={['cause', { proven: opening.proven, further: number > 1 }]}>
       {#if cause?.what}
         <p class="finding">
           {#if also.length > 0}
@@ -147,7 +147,7 @@
         <EncodingTable {lang} encoding={cause.encoding} />
       {/if}
       {#each cause?.others ?? [] as other (other)}
-        {@const near = other.omission ?? other.lines?.[0]}
+        {const near = $derived(other.omission ?? other.lines?.[0])}
         {#if other.place || near}
           <p class="line" title={other.what?.[lang]}>
             {texts.sameStep}

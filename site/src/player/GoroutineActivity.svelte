@@ -29,8 +29,10 @@
     <details open={open && !foldsPaths}>
       <summary>{texts.paths(name, (a.since / 1e9).toFixed(3))}</summary>
       {#each a.paths as path (path)}
-        {@const title = verbatim(`${path.count}× ${path.title[lang]}`)}
-        {@const lines = path.lines.map((l) => ({ ...l, ...(l.values && { note: verbatim(l.values) }) }))}
+        {const title = $derived(verbatim(`${path.count}× ${path.title[lang]}`))}
+        {const lines = $derived(
+          path.lines.map((l) => ({ ...l, ...(l.values && { note: verbatim(l.values) }) })),
+        )}
         <CodeQuote {lang} quote={{ ...path, title, lines: indented(lines) }} {ongo} />
         {#if path.moreLines}
           <p>{texts.moreLines(path.moreLines)}</p>

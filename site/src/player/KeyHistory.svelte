@@ -28,11 +28,11 @@
   <h3>{history.title[lang]}</h3>
   <ol>
     {#each history.rows as row, i (row)}
-      {@const time = `${(row.time / 1e9).toFixed(3)} s`}
+      {const time = $derived(`${(row.time / 1e9).toFixed(3)} s`)}
       {#if row.omitted && isWhole}
         <li class="quiet">{texts.omittedRows(row.omitted)}</li>
       {/if}
-      <li class="row" class:marked={row.mark} hidden={row.minor && !showsAll}>
+      <li class={['row', { marked: row.mark }]} hidden={row.minor && !showsAll}>
         {#if onmoment}
           <button type="button" class="mono-link" title={texts.showMoment} onclick={() => onmoment(row)}>
             {time}
@@ -53,7 +53,7 @@
         {#if code?.[i]?.lines}
           <div class="code"><CodeQuote {lang} quote={code[i]} {ongo} /></div>
         {:else if row.lines}
-          {@const lines = row.lines.map((l) => ({ ...l, ...(l.values && { note: l.values }) }))}
+          {const lines = $derived(row.lines.map((l) => ({ ...l, ...(l.values && { note: l.values }) })))}
           <div class="code"><CodeQuote {lang} quote={{ lines: indented(lines) }} {ongo} /></div>
         {/if}
       </li>

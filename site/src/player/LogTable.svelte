@@ -78,7 +78,7 @@
       </thead>
       <tbody>
         {#each partitions as partition (partition[0])}
-          {@const leader = leaderOf(partition)}
+          {const leader = $derived(leaderOf(partition))}
           <tr>
             <td class="group" colspan={indexes.length + 2}>
               <b>{describeSize(partition, leader)}</b>
@@ -86,23 +86,22 @@
             </td>
           </tr>
           {#each partition as i (i)}
-            {@const n = servers[i]!}
-            <tr class:down={!n.up}>
+            {const n = $derived(servers[i]!)}
+            <tr class={{ down: !n.up }}>
               <th scope="row">{nodeName(model, i)}{n.up && n.role === Role.Leader ? ' ♛' : ''}</th>
               {#each indexes as index (index)}
-                {@const e = n.log[index - n.base - 1]}
+                {const e = $derived(n.log[index - n.base - 1])}
                 <td>
                   {#if e?.term === 0}
                     <span class="gone" title={m.unread}>?</span>
                   {:else if e}
-                    {@const command = formatEntry(e.data) || '∅'}
-                    {@const committed = index <= shownCommit(n)}
-                    {@const applied = n.up && index <= n.applied}
-                    {@const followed = follow?.index === index && follow.term === e.term}
+                    {const command = $derived(formatEntry(e.data) || '∅')}
+                    {const committed = $derived(index <= shownCommit(n))}
+                    {const applied = $derived(n.up && index <= n.applied)}
+                    {const followed = $derived(follow?.index === index && follow.term === e.term)}
                     <button
                       type="button"
-                      class:open={!committed}
-                      class:followed
+                      class={{ open: !committed, followed }}
                       style:--term={termColour(e.term)}
                       style:--on-term={termTextColour(e.term)}
                       aria-pressed={followed}

@@ -9,7 +9,7 @@
   const degrees = $derived((Math.atan2(end.y - path(0.9).y, end.x - path(0.9).x) * 180) / Math.PI);
 </script>
 
-<g class="way t{termColourIndex(term)}" class:lost aria-hidden="true">
+<g class={[`way t${termColourIndex(term)}`, { lost }]} aria-hidden="true">
   <polyline points={pathPoints(path, 0, lost ? LOST_AT : 0.98)} />
   {#if lost}
     <path class="stop" d="M{end.x - 6} {end.y - 6}l12 12m0 -12l-12 12" />

@@ -70,8 +70,8 @@
   {#if shape === 'word' && labelled}
     <circle class="full" r="7" />
   {:else if shape === 'word'}
-    {@const w = Math.max(26, textWidth(label, 12.5) + 14)}
-    {@const x = Math.max(0, w / 2 - edgeDistances[0]) - Math.max(0, w / 2 - edgeDistances[1])}
+    {const w = $derived(Math.max(26, textWidth(label, 12.5) + 14))}
+    {const x = $derived(Math.max(0, w / 2 - edgeDistances[0]) - Math.max(0, w / 2 - edgeDistances[1]))}
     <rect class="pill" x={x - w / 2} y="-11" width={w} height="22" rx="11" />
     <text {x} y="4.5">{label || '✓'}</text>
   {:else if shape === 'entry'}

@@ -34,8 +34,10 @@
 </script>
 
 {#key layout.bounds}
-  {@const { x, y, width: w, height: h } = layout.bounds}
-  {@const r = layout.groupAreas.length > 0 ? 22 : Math.min(compact ? 30 : 44, w / 2, h / 2) / layout.zoom}
+  {const { x, y, width: w, height: h } = $derived(layout.bounds)}
+  {const r = $derived(
+    layout.groupAreas.length > 0 ? 22 : Math.min(compact ? 30 : 44, w / 2, h / 2) / layout.zoom,
+  )}
   <clipPath id="{uid}-land"><rect {x} {y} width={w} height={h + 6} rx={r} /></clipPath>
   <rect class="lip" {x} y={y + 6} width={w} height={h} rx={r} />
   <rect class="plate" {x} {y} width={w} height={h} rx={r} />
@@ -66,12 +68,11 @@
   <polyline class="lane" points={pathPoints(messagePath(layout, i, j, servers), 0, 1)} />
 {/each}
 {#each layout.cutLinks as [i, j] (`${i}-${j}`)}
-  {@const path = messagePath(layout, i, j, servers)}
-  {@const middle = path(LOST_AT)}
-  {@const oneWay = worksBackwards(i, j)}
+  {const path = $derived(messagePath(layout, i, j, servers))}
+  {const middle = $derived(path(LOST_AT))}
+  {const oneWay = $derived(worksBackwards(i, j))}
   <polyline
-    class="gap"
-    class:one-way={oneWay}
+    class={['gap', { 'one-way': oneWay }]}
     points={oneWay ? pathPoints(path, 0, LOST_AT) : linkPoints(i, j)}
   />
   <path class="cross" d="M{middle.x - 6} {middle.y - 6}l12 12m0 -12l-12 12" />

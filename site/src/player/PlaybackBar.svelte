@@ -178,7 +178,7 @@
   });
 </script>
 
-<div class="dock" class:with-news={customCaption} class:playing>
+<div class={['dock', { 'with-news': customCaption, playing }]}>
   {#if customCaption}
     {@render customCaption()}
   {:else}
@@ -227,8 +227,8 @@
             />
           {/if}
           {#each bands as r (r.from)}
-            {@const end = eventX(r.to < 0 ? keyEvents.length - 0.5 : r.to)}
-            {@const until = Math.min(end, eventX(pastEventCount - 1))}
+            {const end = $derived(eventX(r.to < 0 ? keyEvents.length - 0.5 : r.to))}
+            {const until = $derived(Math.min(end, eventX(pastEventCount - 1)))}
             <g class="reign t{termColourIndex(r.term)}">
               <rect
                 class="later"
@@ -250,9 +250,10 @@
           {#each keyEvents as k, i (k.at)}
             {#if eventSpacing >= 3 || i % Math.ceil(3 / eventSpacing) === 0}
               <circle
-                class="mark {k.cause ? 'is-cause' : k.kind}"
-                class:ahead={i >= pastEventCount}
-                class:differs={k.differs}
+                class={[
+                  `mark ${k.cause ? 'is-cause' : k.kind}`,
+                  { ahead: i >= pastEventCount, differs: k.differs },
+                ]}
                 cx={eventX(i)}
                 cy="34"
                 r={eventSpacing > 12 ? 4.5 : 2.5}
@@ -261,9 +262,7 @@
           {/each}
           {#each labelledEvents as i (i)}
             <text
-              class="what"
-              class:on={i === pastEventCount - 1}
-              class:ahead={i >= pastEventCount}
+              class={['what', { on: i === pastEventCount - 1, ahead: i >= pastEventCount }]}
               x={labelX(i)}
               y="54"
             >

@@ -590,14 +590,11 @@
   ]);
 </script>
 
-<div class="raftlab-frame" class:fill>
+<div class={['raftlab-frame', { fill }]}>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions -->
   <section
     bind:this={root}
-    class="raftlab-player not-content"
-    class:fill
-    class:details
-    class:grouped={model.groupSize > 0}
+    class={['raftlab-player not-content', { fill, details, grouped: model.groupSize > 0 }]}
     aria-label={stage?.label ?? m.player}
     tabindex="0"
     onkeydown={onKeyDown}
@@ -625,7 +622,7 @@
       <div class="over" bind:contentRect={overlayRect}>
         {@render tools?.()}
         {#if violation}
-          {@const { what, why } = eventCaption(m, model, violation)}
+          {const { what, why } = $derived(eventCaption(m, model, violation))}
           <p class="broken">
             <button type="button" onclick={() => showFailure(violation)}>
               ✸

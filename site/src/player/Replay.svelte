@@ -85,7 +85,7 @@
 </script>
 
 <div class="replay not-content">
-  <div class="halves" class:failed={failure}>
+  <div class={['halves', { failed: failure }]}>
     <div class="explanation">
       {#if failure}
         {@render heading?.()}

@@ -82,7 +82,7 @@
 <div class="report">
   <header>
     <h1>
-      <span class:bad={!info.passed} class="verdict">{info.passed ? texts.passed : texts.failed}</span>
+      <span class={['verdict', { bad: !info.passed }]}>{info.passed ? texts.passed : texts.failed}</span>
       {info.test}
       <small>{info.title[lang]} · {texts.seed} {info.seed}</small>
     </h1>
@@ -136,7 +136,7 @@
         tabindex="0"
         role="group"
         aria-label={texts.quotedCode}
-      >{#each sourceExcerpt as l (l.n)}<span class:now={l.n === testLine?.line} aria-current={l.n === testLine?.line ? 'step' : undefined}><i>{String(l.n).padStart(4)}</i> {l.text}
+      >{#each sourceExcerpt as l (l.n)}<span class={{ now: l.n === testLine?.line }} aria-current={l.n === testLine?.line ? 'step' : undefined}><i>{String(l.n).padStart(4)}</i> {l.text}
 </span>{/each}</pre>
     </details>
     {#if run.proposals.length > 0}
@@ -155,7 +155,7 @@
             </thead>
             <tbody>
               {#each visibleProposals as a (a.record)}
-                <tr class:future={a.t > time}>
+                <tr class={{ future: a.t > time }}>
                   <td>
                     <button type="button" onclick={() => player?.goToRecord(a.record)}>
                       {formatMilliseconds(a.t)}
@@ -172,11 +172,10 @@
                   </td>
                   <td>
                     {#each a.applied as p (p.record)}
-                      {@const isMisplaced = a.answer !== null && p.index !== a.answer.index}
+                      {const isMisplaced = $derived(a.answer !== null && p.index !== a.answer.index)}
                       <button
                         type="button"
-                        class:bad={isMisplaced}
-                        class:future={p.t > time}
+                        class={{ bad: isMisplaced, future: p.t > time }}
                         onclick={() => player?.goToRecord(p.record)}
                       >
                         {nodeName(model, p.node)} {formatMilliseconds(p.t)}{p.index !== a.answer?.index

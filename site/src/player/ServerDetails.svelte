@@ -42,7 +42,7 @@
 
 <div class="servers">
   {#if sendRecord >= 0}
-    {@const r = model.record(sendRecord)!}
+    {const r = $derived(model.record(sendRecord)!)}
     <section class="card">
       <h3>
         {texts.message(nodeName(model, r.node), nodeName(model, r.peer), r.name)}{isReply(r)
@@ -61,13 +61,13 @@
     <p class="pick">{texts.pick}</p>
   {/if}
   {#each state.nodes as node, i (i)}
-    {@const client = i >= model.servers}
-    {@const printed = run.lastPrintsBefore(i, at, selected === i ? 40 : 4)}
-    {@const servesSelected = !client && selected >= model.servers}
-    {@const wanted = selected < 0 || selected === i || servesSelected}
-    {@const silentClient = client && printed.length === 0}
+    {const client = $derived(i >= model.servers)}
+    {const printed = $derived(run.lastPrintsBefore(i, at, selected === i ? 40 : 4))}
+    {const servesSelected = $derived(!client && selected >= model.servers)}
+    {const wanted = $derived(selected < 0 || selected === i || servesSelected)}
+    {const silentClient = $derived(client && printed.length === 0)}
     {#if wanted && !silentClient}
-      {@const save = run.lastSaveBefore(i, at)}
+      {const save = $derived(run.lastSaveBefore(i, at))}
       <section class="card">
         <h3>
           {nodeName(model, i)}
@@ -88,8 +88,8 @@
           {#if save < 0}
             <p>{texts.noDisk}</p>
           {:else}
-            {@const r = model.record(save)!}
-            {@const values = run.values(save)}
+            {const r = $derived(model.record(save)!)}
+            {const values = $derived(run.values(save))}
             {#each values as v, k (k)}
               <ValueTree value={v} name={values.length > 1 ? `#${k + 1}` : ''} />
             {:else}
@@ -109,7 +109,7 @@
             tabindex="0"
             role="group"
             aria-label={texts.output}
-          >{#each printed as p (p)}{@const r = model.record(p)!}<span class:old={at - p > 2000}>{formatMilliseconds(r.t)}  {r.kind === Kind.Note ? `${r.name} ${formatBytes(r.data)}` : new TextDecoder().decode(r.data).trimEnd()}
+          >{#each printed as p (p)}{const r = $derived(model.record(p)!)}<span class={{ old: at - p > 2000 }}>{formatMilliseconds(r.t)}  {r.kind === Kind.Note ? `${r.name} ${formatBytes(r.data)}` : new TextDecoder().decode(r.data).trimEnd()}
 </span>{/each}</pre>
         {/if}
       </section>

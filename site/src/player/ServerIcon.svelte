@@ -69,11 +69,10 @@
     <path class="timer" d={timerArc(timer)} />
   {/if}
 {/if}
-<g class="token t{termColourIndex(n.up ? n.term : 0)}" class:down={!n.up} class:none={n.term === 0}>
+<g class={[`token t${termColourIndex(n.up ? n.term : 0)}`, { down: !n.up, none: n.term === 0 }]}>
   {#if isLeader || isCandidate}
     <path
-      class="body"
-      class:pre={n.role === Role.PreCandidate}
+      class={['body', { pre: n.role === Role.PreCandidate }]}
       d={isLeader ? CROWN : DIAMOND}
       transform="scale({showsTimer ? (r + 3) / 40 : r / 33})"
     />

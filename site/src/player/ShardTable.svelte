@@ -32,8 +32,8 @@
   </thead>
   <tbody>
     {#each shardState?.groups as group, shard (shard)}
-      {@const serving = shardState!.serving[shard]!}
-      <tr class:moving={served && String(serving) !== String(group || '')}>
+      {const serving = $derived(shardState!.serving[shard]!)}
+      <tr class={{ moving: served && String(serving) !== String(group || '') }}>
         <th scope="row">{shard}</th>
         <td>{name(group)}</td>
         {#if served}

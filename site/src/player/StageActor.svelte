@@ -25,7 +25,7 @@
   const { shape, radius, status, holds } = $derived(actor);
 </script>
 
-<g class="actor {status} t{actor.colour}" class:neutral={actor.colour === 0}>
+<g class={[`actor ${status} t${actor.colour}`, { neutral: actor.colour === 0 }]}>
   <g transform="scale({radius / RADIUS})">
     <circle class="halo" r="46" />
     {#if shape === 'machine'}

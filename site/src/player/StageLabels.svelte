@@ -36,7 +36,7 @@
   <NodeCard lines={cards[node]!} {box} {scale} />
 {/each}
 {#each placement.labels as { kind, lines, box }, i (i)}
-  {@const width = box.width / scale}
+  {const width = $derived(box.width / scale)}
   <g class="label about-{kind}" transform="translate({box.x} {box.y}) scale({scale})" aria-hidden="true">
     <rect {width} height={box.height / scale} rx="9" />
     {#each lines as line, k (`${k} ${line}`)}

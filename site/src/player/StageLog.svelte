@@ -62,17 +62,15 @@
   <rect class="reach" x={-radius} y={Math.min(0, y.log)} width={2 * radius} height={Math.abs(y.log)} />
 {/if}
 <g
-  class="tail"
-  class:small
+  class={['tail', { small }]}
   transform="translate(0 {y.log}) scale({row.scale})"
   style:font-size="{CELL_FONT_SIZE[small ? 'small' : 'large']}px"
   aria-hidden="true"
 >
   {#each row.cells.filter((c) => c === wrong || isLit(c, lit)) as c (c.index)}
-    {@const glow = small ? 4 : 5.5}
+    {const glow = $derived(small ? 4 : 5.5)}
     <rect
-      class="light"
-      class:wrong={c === wrong}
+      class={['light', { wrong: c === wrong }]}
       x={c.x - glow}
       y={-glow - 1.5}
       width={c.width + 2 * glow}
@@ -82,8 +80,7 @@
   {/each}
   {#each row.cells as c (`${c.kind} ${c.index}`)}
     <g
-      class="{c.kind} t{termColourIndex(c.term)}"
-      class:open={c.kind === 'entry' && c.index > commit}
+      class={[`${c.kind} t${termColourIndex(c.term)}`, { open: c.kind === 'entry' && c.index > commit }]}
       data-term={c.term || undefined}
       transform="translate({c.x + c.width / 2} 0)"
     >
@@ -104,7 +101,7 @@
         </text>
       {/if}
       {#if sizes.indexHeight > 0 && (c.kind === 'entry' || c.kind === 'missing')}
-        <text class="index" class:lit={c !== wrong && isLit(c, lit)} y={height + 15}>{c.index}</text>
+        <text class={['index', { lit: c !== wrong && isLit(c, lit) }]} y={height + 15}>{c.index}</text>
       {:else if small && (c.kind === 'entry' || c.kind === 'missing') && lit.includes(c.index)}
         <!-- A phone has no row for the indexes, so a highlighted cell carries its own. -->
         <g class="badge" transform="translate({badgePosition(c.width)})">
@@ -117,8 +114,7 @@
 </g>
 {#if nextIndex !== undefined}
   <g
-    class="next-index"
-    class:small
+    class={['next-index', { small }]}
     transform="translate({next ? (next.x + next.width / 2) * row.scale : textX} {y.note})"
   >
     {#if next}
@@ -128,7 +124,7 @@
     <text class="value" x={next ? 8 : 34}>{nextIndex}</text>
   </g>
 {:else if note}
-  <text class="say" class:small x={textX} y={y.note}>{note}</text>
+  <text class={['say', { small }]} x={textX} y={y.note}>{note}</text>
 {/if}
 
 <style>

@@ -15,7 +15,7 @@
     />
   {/each}
   {#each scenery.wires ?? [] as { from, to, broken }, i (i)}
-    <line class:severed={broken} x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
+    <line class={{ severed: broken }} x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
   {/each}
   {#each scenery.rings ?? [] as { x, y }, i (i)}
     <circle cx={x} cy={y} r={1.6 * radius} />
@@ -24,7 +24,7 @@
     <rect class="culprit" {...box} rx={box.width / 5} />
   {/each}
   {#if scenery.bystander}
-    {@const { at, actor } = scenery.bystander}
+    {const { at, actor } = $derived(scenery.bystander)}
     <g transform="translate({at.x} {at.y})">
       <StageActor {actor} name="" note="" fontSize={0} t={0} />
     </g>

@@ -68,9 +68,9 @@
         <tr>
           <th scope="row">{variables.fields[field]}</th>
           {#each servers as s (s)}
-            {@const cell = variables.cell(s, field, at)}
-            {@const changed = cell.record >= 0 && model.record(cell.record)?.t === now}
-            <td class:changed>
+            {const cell = $derived(variables.cell(s, field, at))}
+            {const changed = $derived(cell.record >= 0 && model.record(cell.record)?.t === now)}
+            <td class={{ changed }}>
               {#if cell.value}
                 {#if changed && cell.old}
                   <s>{cell.old}</s>
@@ -86,7 +86,7 @@
                 –
               {/if}
               {#if cell.disk && variables.cell(s, field, diskCheckAt).disk}
-                <em class:unsaved={cell.value}>{texts.onDisk(cell.disk)}</em>
+                <em class={{ unsaved: cell.value }}>{texts.onDisk(cell.disk)}</em>
               {/if}
             </td>
           {/each}

@@ -42,8 +42,8 @@
   <p><b>{m.witnessTitle}</b></p>
   <ol>
     {#each history as o (o.id)}
-      {@const r = operationsById.get(o.id)}
-      <li class:last={o.id === lastReturnedId} data-operation={o.id}>
+      {const r = $derived(operationsById.get(o.id))}
+      <li class={{ last: o.id === lastReturnedId }} data-operation={o.id}>
         <span class="who"><span class="sign" aria-hidden="true">{VIOLATION_MARKER}</span> {o.client}</span>
         <span class="what"
           >{o.operation}
@@ -70,7 +70,7 @@
         >
         <span class="bar" aria-hidden="true"
           ><i
-            class:open={o.return < 0}
+            class={{ open: o.return < 0 }}
             style:inset-inline-start="{percent(o.call)}%"
             style:width="max(3px, {percent(o.return < 0 ? end : o.return) - percent(o.call)}%)"
           ></i></span

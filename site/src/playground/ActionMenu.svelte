@@ -165,7 +165,7 @@
   a press can give the reason. `knownRefusal` is a reason that the caller has found, such as an empty field.
 -->
 {#snippet actionButton(label: string, line: string, knownRefusal?: Refusal)}
-  {@const refusal = findStateRefusal(line, selected, cluster) ?? knownRefusal}
+  {const refusal = $derived(findStateRefusal(line, selected, cluster) ?? knownRefusal)}
   <button
     type="button"
     aria-disabled={refusal && true}
@@ -176,7 +176,7 @@
 {/snippet}
 
 {#snippet operationButton(op: string)}
-  {@const args = argumentsOf(op)}
+  {const args = $derived(argumentsOf(op))}
   {@render actionButton(
     m.operations[op] ?? op,
     ['client', selectedName, op, firstServer || '-', ...Object.values(args)].join(' '),
@@ -198,11 +198,19 @@
 
 {#snippet crashOrRestartButton()}
   {#if node?.up}
-    <button type="button" class:now={suggestsCrashOrRestart} onclick={() => act(`crash ${selectedName}`)}>
+    <button
+      type="button"
+      class={{ now: suggestsCrashOrRestart }}
+      onclick={() => act(`crash ${selectedName}`)}
+    >
       {m.crash}
     </button>
   {:else}
-    <button type="button" class:now={suggestsCrashOrRestart} onclick={() => act(`restart ${selectedName}`)}>
+    <button
+      type="button"
+      class={{ now: suggestsCrashOrRestart }}
+      onclick={() => act(`restart ${selectedName}`)}
+    >
       {m.restart}
     </button>
   {/if}
@@ -301,7 +309,7 @@
     {@render quickButtons()}
     {@render expandButton()}
     {#if expanded}
-      {@const plainRaft = kind === 'raft' || (kind === 'program' && model.clients === 0)}
+      {const plainRaft = $derived(kind === 'raft' || (kind === 'program' && model.clients === 0))}
       {#if plainRaft && node?.up}
         {#if kind === 'raft' && !availableActions.includes(`timeOut ${selectedName}`)}
           {@render actionButton(m.timeOut, `timeOut ${selectedName}`)}

@@ -134,8 +134,8 @@
           <summary>{m.properties}{violationTimes.size > 0 ? ` ✸ ${violationTimes.size}` : ' ✓'}</summary>
           <ul>
             {#each properties as p (p)}
-              {@const violationTime = violationTimes.get(p)}
-              <li class:bad={violationTime !== undefined}>
+              {const violationTime = $derived(violationTimes.get(p))}
+              <li class={{ bad: violationTime !== undefined }}>
                 {violationTime === undefined ? '✓' : '✸'} {lang === 'zh' ? CHINESE_NAMES[p] : p}:
                 {violationTime === undefined ? m.holds : m.broke(formatMilliseconds(violationTime))}
               </li>

@@ -384,7 +384,7 @@
     {#if !atLatest && startTime === undefined}
       <p class="fork">{m.forks}</p>
     {/if}
-    <p class="said" class:refused>{statusText}</p>
+    <p class={['said', { refused }]}>{statusText}</p>
   </div>
 {/snippet}
 

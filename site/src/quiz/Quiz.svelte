@@ -135,7 +135,7 @@
         </thead>
         <tbody>
           {#each questions as q (q.id)}
-            {@const answer = q.choices.find((c) => c.correct)!}
+            {const answer = $derived(q.choices.find((c) => c.correct)!)}
             <tr>
               <td>
                 {@html renderInlineMarkdown(q.prompt[lang])}

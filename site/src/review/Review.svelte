@@ -69,7 +69,7 @@
   {#if !queue}
     <p>{m.loading}</p>
   {:else if id}
-    {@const card = cards[id]!}
+    {const card = $derived(cards[id]!)}
     <p>{m.left(queue.length - position)}</p>
     <h2 tabindex="-1" bind:this={start}>{card.title}</h2>
     {#key id}

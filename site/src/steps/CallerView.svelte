@@ -29,7 +29,7 @@
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="lines" tabindex="0" role="group" aria-label={exercise.caller} {@attach showFirstCall}>
       {#each caller.lines as { number, text, isCall } (number)}
-        <div class:call={isCall}>
+        <div class={{ call: isCall }}>
           <span aria-hidden="true">{number}</span>
           <svelte:element this={isCall ? 'mark' : 'span'}>{text}</svelte:element>
         </div>

@@ -33,7 +33,7 @@
 </script>
 
 {#if late}
-  {@const { exercise, blamed } = late}
+  {const { exercise, blamed } = $derived(late)}
   {#if item.name === exercise.name && lastCheck?.blamed}
     <p class="told bad late"><b>{headline(exercise)}</b><br>{m.earlierTestFails}</p>
   {:else}
@@ -47,7 +47,7 @@
       {/if}
       <p class="links">
         {#if blamed.exercise && blamed.exercise !== exercise}
-          {@const { name, number, title } = blamed.exercise}
+          {const { name, number, title } = $derived(blamed.exercise)}
           <a href="#{name}">{t.openStep(number, title)}</a>
         {/if}
         {#if item.name !== exercise.name}

@@ -281,8 +281,7 @@
     <button type="button" onclick={() => pageState.playFinale()}>{t.again}</button>
   {:else}
     <a
-      class="btn next"
-      class:now={!pageState.hasPendingPrompts}
+      class={['btn next', { now: !pageState.hasPendingPrompts }]}
       href={nextLink.href}
       onclick={(e) => pageState.followNextLink(e)}
       >{t.next(nextLink.label)}</a
@@ -410,7 +409,7 @@
 {#snippet code()}
   <EditorPane {workbench} {panes} label={passed ? '' : t.check}>
     {#snippet origin({ file = '', line = 0 })}
-      {@const target = findExerciseAt(exerciseSet.steps, drafts.files, file, line)}
+      {const target = $derived(findExerciseAt(exerciseSet.steps, drafts.files, file, line))}
       {#if target && !exam.isOpen && (isExam || target !== exercise)}
         <a class="origin" href="#{target.name}">{t.errorIn(target.number, target.title)}</a>
       {/if}
@@ -474,7 +473,7 @@
         <p class="edited">{m.stale}</p>
       {/if}
       {#if lastCheck?.blamed}
-        {@const { blamed } = lastCheck}
+        {const { blamed } = $derived(lastCheck)}
         <ExerciseVerdict
           {lang}
           {blamed}
@@ -490,7 +489,7 @@
           onwatch={blamed.cluster && (() => pageState.showFailedRun(blamed.cluster!))}
         />
       {:else if exam.failed}
-        {@const { failed } = exam}
+        {const { failed } = $derived(exam)}
         <RewriteVerdict
           {lang}
           {failed}

@@ -103,8 +103,7 @@
 </script>
 
 <div
-  class="card failed"
-  class:wrong={!unwritten && !stale}
+  class={['card failed', { wrong: !unwritten && !stale }]}
   aria-busy={searching}
   data-step={exercise?.number}
 >

@@ -134,7 +134,7 @@
 </header>
 <ol class="trials" hidden={!isUsable}>
   {#each t.trials as trial, i (trial)}
-    <li class:survived={i < survivedCount} aria-current={i === survivedCount ? 'step' : undefined}>
+    <li class={{ survived: i < survivedCount }} aria-current={i === survivedCount ? 'step' : undefined}>
       <span>{i < survivedCount ? '✓' : i + 1}</span>
       {trial}
     </li>
@@ -150,7 +150,7 @@
     <h3>{t.yourTurn}</h3>
     <p>{t.invitation(exerciseSet.steps.length)}</p>
     <p class="row">
-      <button type="button" class="btn" class:now={finished} onclick={onown}>{t.writeOwn}</button>
+      <button type="button" class={['btn', { now: finished }]} onclick={onown}>{t.writeOwn}</button>
       <a href="../">{t.learnFirst}</a>
     </p>
   </div>
@@ -158,7 +158,7 @@
   <div class="card">
     {@render describe(words.run)}
     <p class="row">
-      <button type="button" class="btn" class:now={finished && !isDownloaded} onclick={downloadToRun}>
+      <button type="button" class={['btn', { now: finished && !isDownloaded }]} onclick={downloadToRun}>
         {t.download}
       </button>
       <span class="command">{words.runCommand}</span>
@@ -169,7 +169,9 @@
   <div class="card">
     {@render describe(words.keyValue)}
     <p class="row">
-      <a class="btn" class:now={finished && isDownloaded} href="../code/service/#steps-{draft}">{t.toLab}</a>
+      <a class={['btn', { now: finished && isDownloaded }]} href="../code/service/#steps-{draft}"
+        >{t.toLab}</a
+      >
     </p>
   </div>
   <p class="row">

@@ -40,8 +40,7 @@
             <td>
               {#if typeof value === 'number'}
                 <span
-                  class="cell entry"
-                  class:wrong
+                  class={['cell entry', { wrong }]}
                   style:--term={termColour(value)}
                   style:color={termTextColour(value)}
                   aria-hidden="true"

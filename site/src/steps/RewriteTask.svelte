@@ -24,7 +24,7 @@
 <p><b>{@html renderInlineMarkdown(intro)}</b></p>
 <ul>
   {#each items as item (item)}
-    {@const [, name = '', rest = ''] = /^`(\w+)`(.*)/.exec(item) ?? []}
+    {const [, name = '', rest = ''] = $derived(/^`(\w+)`(.*)/.exec(item) ?? [])}
     <li>
       <button type="button" class="link" onclick={() => exam.showMethod(name, true)}>
         <code>{name}</code>

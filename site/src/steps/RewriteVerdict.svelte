@@ -59,7 +59,7 @@
 </script>
 
 <Announce text={spoken} isVerdict />
-<div class="card failed" class:wrong={isWritten && !stale} aria-busy={searching}>
+<div class={['card failed', { wrong: isWritten && !stale }]} aria-busy={searching}>
   <h2>{isWritten ? brief.rule[lang] : t.stillEmpty(unwritten)}</h2>
   {#if isWritten}
     <p class="sentence">{asSentence(brief.sentence[lang])}</p>

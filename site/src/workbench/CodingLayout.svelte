@@ -111,9 +111,13 @@
 <svelte:window onresize={() => panes.countColumns()} />
 
 <div
-  class={['desk', className]}
-  class:no-left={!hiddenPane && panes.isCollapsed(leftPane)}
-  class:no-right={!hiddenPane && panes.isCollapsed('cluster')}
+  class={[
+    ['desk', className],
+    {
+      'no-left': !hiddenPane && panes.isCollapsed(leftPane),
+      'no-right': !hiddenPane && panes.isCollapsed('cluster'),
+    },
+  ]}
   style:--left={panes.sizeOf(leftPane)}
   style:--right={panes.sizeOf('cluster')}
   data-pane={pane}

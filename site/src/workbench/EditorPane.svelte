@@ -84,8 +84,8 @@
 <svelte:window {onkeydown} onpagehide={() => workbench.saveCursor()} />
 
 {#snippet toggle(name: PaneName, icon: 'left' | 'right' | 'up' | 'down' | 'maximize')}
-  {@const collapsed = panes.isCollapsed(name)}
-  {@const title = (collapsed ? m.showPane : m.hidePane)(m.paneNames[name])}
+  {const collapsed = $derived(panes.isCollapsed(name))}
+  {const title = $derived((collapsed ? m.showPane : m.hidePane)(m.paneNames[name]))}
   <button
     type="button"
     class="icon"
@@ -108,8 +108,7 @@
   {/if}
 </div>
 <div
-  class="editor"
-  class:collapsed={label !== '' && panes.isCollapsed('editor')}
+  class={['editor', { collapsed: label !== '' && panes.isCollapsed('editor') }]}
   onfocusin={() => panes.expand('editor')}
   bind:this={editorContainer}
 ></div>
@@ -119,8 +118,7 @@
     <button
       bind:this={button}
       type="button"
-      class="btn"
-      class:main={!grading.phase}
+      class={['btn', { main: !grading.phase }]}
       aria-keyshortcuts={grading.phase ? undefined : 'Control+Enter Meta+Enter'}
       disabled={!downloads.workerPool}
       onclick={() => (grading.phase ? downloads.workerPool!.cancel() : workbench.run())}
@@ -160,9 +158,7 @@
 />
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <section
-  class="result"
-  class:collapsed={resultIsCollapsed}
-  class:sized={!resultIsCollapsed && panes.sizeOf('result')}
+  class={['result', { collapsed: resultIsCollapsed, sized: !resultIsCollapsed && panes.sizeOf('result') }]}
   style:--result={panes.sizeOf('result')}
   tabindex={isResultUsed ? 0 : -1}
   aria-label={m.result}
@@ -178,7 +174,7 @@
     </p>
   {/if}
   {#if grading.error && (grading.error.problems.length === 0 || workbench.standing === 'current')}
-    {@const { title, text } = grading.error}
+    {const { title, text } = $derived(grading.error)}
     <div class="told bad refused">
       <b>{title}</b>
       <p>{text}</p>

@@ -68,7 +68,7 @@
 </span>
 <div role="tablist" aria-label={m.editor} bind:this={list} onwheel={(e) => (list.scrollLeft += e.deltaY)}>
   {#each tabs as path (path)}
-    {@const errors = checker.problems.filter((p) => p.file === path).length}
+    {const errors = $derived(checker.problems.filter((p) => p.file === path).length)}
     <button
       type="button"
       role="tab"

@@ -14,7 +14,7 @@
   let isOpen = $state(false);
 </script>
 
-<button type="button" class:link={looksLikeLink} aria-haspopup="dialog" onclick={() => (isOpen = true)}>
+<button type="button" class={{ link: looksLikeLink }} aria-haspopup="dialog" onclick={() => (isOpen = true)}>
   {m.wholeLog}
 </button>
 {#if isOpen}

@@ -41,8 +41,8 @@
 <div class="problem-list" aria-busy={busy}>
   {#each problems as p (p)}
     {#if !isFailure(p) || p.tests[0] !== shownTest}
-      {@const label = p.name ? m.failureLabel(p.name) : m.warningLabel}
-      <div class="listed" class:fails={isFailure(p)} data-kind={p.kind}>
+      {const label = $derived(p.name ? m.failureLabel(p.name) : m.warningLabel)}
+      <div class={['listed', { fails: isFailure(p) }]} data-kind={p.kind}>
         <p>
           {#if p.advice && !p.advice.detail && !p.advice.code}
             <b>{label}</b>

@@ -30,7 +30,7 @@
 {/snippet}
 
 {#each race.accesses ?? [] as a (a)}
-  {@const line = { ...a.at, text: a.text, ...(a.near && { note: verbatim(m.raceNear) }) }}
+  {const line = $derived({ ...a.at, text: a.text, ...(a.near && { note: verbatim(m.raceNear) }) })}
   <CodeQuote {lang} quote={{ title: a.what, lines: [line] }} {ongo} />
   {@render places(m.raceCallers, a.locks ? [] : a.stack.slice(1))}
 {/each}

@@ -39,7 +39,7 @@
       <input type="radio" name="version" checked={version === selected} onchange={() => onselect(version)}>
       <b>{version.subject ? titleOf(version.subject) : m.reasons[version.reason]}</b>
       {#if version.reason === 'run'}
-        <span class:passes={version.passes?.length}>{describeResult(version)}</span>
+        <span class={{ passes: version.passes?.length }}>{describeResult(version)}</span>
       {/if}
       <small>
         {clock.format(version.time)}

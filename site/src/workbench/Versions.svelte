@@ -102,7 +102,7 @@
 </script>
 
 {#snippet diff(name: string, before: string | undefined, unfolded: boolean)}
-  {@const isOnlyChange = changed.length === 1 && changed[0] === name}
+  {const isOnlyChange = $derived(changed.length === 1 && changed[0] === name)}
   <FileDiff
     {lang}
     {name}
@@ -162,7 +162,7 @@
         </button>
       </div>
     {:else}
-      {@const reason = unreadable ? m.unreadable : versions && m.none}
+      {const reason = $derived(unreadable ? m.unreadable : versions && m.none)}
       <p class="empty">{reason || m.loading}</p>
       <Announce text={reason || ''} />
     {/if}
