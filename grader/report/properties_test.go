@@ -44,5 +44,5 @@ func TestPropertiesOfThePlayground(t *testing.T) {
 	} {
 		names = append(names, fmt.Sprintf("  %q: %q", p, check.PropertyName(string(p)).Zh))
 	}
-	golden.Check(t, "../../site/src/playground/propertyNames.zh.json", "{\n"+strings.Join(names, ",\n")+"\n}\n")
+	golden.Check(t, "../../site/src/interactive/propertyNames.zh.json", "{\n"+strings.Join(names, ",\n")+"\n}\n")
 }

@@ -26,7 +26,7 @@
 // # Adding an action
 //
 // Parse the action here, and execute it in wasm/internal/session/act.go. If the simulator can't inject the fault yet,
-// extend internal/sim first. Then add a button to site/src/playground/ActionMenu.svelte, the button's texts to
+// extend internal/sim first. Then add a button to site/src/interactive/ActionMenu.svelte, the button's texts to
 // messages.ts in the same folder, and a row to the table of actions in labs/lessons/FORMAT.md. If the action can fail,
 // extend refusals.ts in that folder. Lessons can use the action without further changes.
 package action

@@ -13,14 +13,14 @@
   import { type Lang, verbatim } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import Question from '../lesson/Question.svelte';
-  import StorageWarning from '../lesson/StorageWarning.svelte';
   import type { Question as QuestionData, Text } from '../lesson/scenarios.ts';
-  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import CodeQuote from '../player/CodeQuote.svelte';
   import { findViolation } from '../player/cause.ts';
   import { asSentence } from '../player/format.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
   import type { PanelTab } from '../player/view.ts';
+  import StorageWarning from '../progress/StorageWarning.svelte';
+  import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import LogButton from '../workbench/LogButton.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';

@@ -16,10 +16,10 @@
   import type { Lang } from '../base/lang.ts';
   import { readSetting, writeSetting } from '../base/settings.ts';
   import type { Edit, Files, Lab, Opening } from '../grader/api.ts';
-  import { backupMessages } from '../lesson/backupMessages.ts';
-  import { isBackupFile, openBackup } from '../lesson/openBackup.ts';
-  import { saveBackup } from '../lesson/saveBackup.ts';
-  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
+  import { backupMessages } from '../progress/backupMessages.ts';
+  import { isBackupFile, openBackup } from '../progress/openBackup.ts';
+  import { saveBackup } from '../progress/saveBackup.ts';
+  import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { type AllCode, adoptCode } from '../storage/allCode.ts';
   import { sameFiles } from '../storage/files.ts';
   import {

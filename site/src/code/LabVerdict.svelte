@@ -6,7 +6,7 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Lab, Review } from '../grader/api.ts';
-  import BackupOffer from '../lesson/BackupOffer.svelte';
+  import BackupOffer from '../progress/BackupOffer.svelte';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { nextPage, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';

@@ -14,7 +14,7 @@
   // started its item. The label's color is the CSS variable --t of the surrounding element.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
+  import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { curriculumMessages } from './messages.ts';
 
   let { lang, cards }: { lang: Lang; cards: Card[] } = $props();

@@ -5,8 +5,8 @@
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
   import { LiveSession } from '../cluster/session.ts';
+  import { interactiveMessages } from '../interactive/messages.ts';
   import { playerMessages } from '../player/messages.ts';
-  import { playgroundMessages } from '../playground/messages.ts';
   import HeroCluster from './HeroCluster.svelte';
   import { Autopilot, captionOf, type Frame, INITIAL_SCRIPT, lastFrame } from './heroAnimation.ts';
   import { heroMessages } from './messages.ts';
@@ -34,7 +34,7 @@
   const pendingPresses: number[] = [];
 
   function fail(e: unknown): void {
-    const { noWasm, failed } = playgroundMessages(lang);
+    const { noWasm, failed } = interactiveMessages(lang);
     failure = e instanceof NoWasmError ? noWasm : failed(e instanceof Error ? e.message : String(e));
     void session?.close();
     session = undefined;

@@ -2,7 +2,7 @@
 
 import type { Lang } from '../base/lang.ts';
 import { type CourseItem, finishedItems } from '../lesson/curriculum.ts';
-import type { CompletedIds } from '../lesson/progress.ts';
+import type { CompletedIds } from '../progress/progress.ts';
 import { curriculumMessages } from './messages.ts';
 
 /** The chapters, in order. Each starts at the lesson or exercise named in its field `from`. */

@@ -1,8 +1,8 @@
 // Gives the lists and their main buttons a reactive view of the learner's progress.
 import { onMount } from 'svelte';
 import { type CourseItem, findContinueTarget, finishedItems, nextItem } from '../lesson/curriculum.ts';
-import { emptyProgress } from '../lesson/progress.ts';
-import { storedProgress } from '../lesson/storedProgress.svelte.ts';
+import { emptyProgress } from '../progress/progress.ts';
+import { storedProgress } from '../progress/storedProgress.svelte.ts';
 import { loadArticlePlace, loadLastLocation } from './lastLocation.ts';
 
 /**

@@ -1,6 +1,6 @@
 // Keeps the reader's place in the article.
 import { ARTICLE_ID } from '../lesson/curriculum.ts';
-import { ProgressStore } from '../lesson/progress.ts';
+import { ProgressStore } from '../progress/progress.ts';
 import { loadArticlePlace, saveArticlePlace } from './lastLocation.ts';
 
 /** Scrolls to the section at which the reader stopped, and from then on stores the section that they are reading. */

@@ -10,8 +10,8 @@
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
   import { asActionTarget, LiveSession, runActions } from '../cluster/session.ts';
-  import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
-  import { playgroundMessages } from '../playground/messages.ts';
+  import type InteractivePlayer from '../interactive/InteractivePlayer.svelte';
+  import { interactiveMessages } from '../interactive/messages.ts';
   import type { Figure } from './article.ts';
   import { articleMessages } from './articleMessages.ts';
   import { type FigureText, ruleOffAnchor, sentencesOf } from './articleText.ts';
@@ -110,7 +110,7 @@
     let isWanted = true;
     error = '';
     const loading = loadCluster().catch((e: Error) => {
-      const { noWasm, failed } = playgroundMessages(lang);
+      const { noWasm, failed } = interactiveMessages(lang);
       error = e instanceof NoWasmError ? noWasm : failed(e.message);
       return null;
     });
@@ -293,7 +293,7 @@
         <img src={stillUrl(still)} alt={still.alt}>
       </div>
     {:else}
-      <p>{playgroundMessages(lang).loading}</p>
+      <p>{interactiveMessages(lang).loading}</p>
     {/if}
   </div>
   <!-- The keyboard uses "Back" and "Next". A small window hides a finished sentence, which would lose the focus. -->

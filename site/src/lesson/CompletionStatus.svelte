@@ -3,9 +3,9 @@
   // unsolved task or question.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { lessonMessages } from './messages.ts';
   import type { Page } from './pages.ts';
-  import { storedProgress } from './storedProgress.svelte.ts';
 
   let { lesson, pages, lang }: { lesson: string; pages: Page[]; lang: Lang } = $props();
 

@@ -6,7 +6,7 @@
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import { ClusterWorker, NoWasmError } from '../cluster/api.ts';
-  import { playgroundMessages } from '../playground/messages.ts';
+  import { interactiveMessages } from '../interactive/messages.ts';
   import {
     CHART_MAX_MS,
     canAddRange,
@@ -126,8 +126,8 @@
     } catch (e) {
       failure =
         e instanceof NoWasmError
-          ? playgroundMessages(lang).noWasm
-          : playgroundMessages(lang).failed(e instanceof Error ? e.message : String(e));
+          ? interactiveMessages(lang).noWasm
+          : interactiveMessages(lang).failed(e instanceof Error ? e.message : String(e));
     }
 
     refresh();

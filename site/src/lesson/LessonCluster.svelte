@@ -8,9 +8,9 @@
   import { LoadError } from '../base/fetchFile.ts';
   import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
+  import type InteractivePlayer from '../interactive/InteractivePlayer.svelte';
+  import { interactiveMessages } from '../interactive/messages.ts';
   import { playerMessages } from '../player/messages.ts';
-  import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
-  import { playgroundMessages } from '../playground/messages.ts';
   import { GO_BACK_SELECTOR, READ_ON_SELECTOR, selectorForAction, TaskFocus } from './focus.ts';
   import { plainText, renderInlineMarkdown } from './inlineMarkdown.ts';
   import type LessonStage from './LessonStage.svelte';
@@ -33,7 +33,7 @@
   let { name, lesson, stories, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const playgroundText = $derived(playgroundMessages(lang));
+  const playgroundText = $derived(interactiveMessages(lang));
   /** The player component, or null until its code is loaded. */
   let View = $state.raw<typeof LessonStage | null>(null);
   let playerError = $state('');

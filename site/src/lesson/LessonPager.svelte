@@ -9,12 +9,12 @@
   import Announce from '../base/Announce.svelte';
   import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
+  import StorageWarning from '../progress/StorageWarning.svelte';
+  import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { lessonMessages } from './messages.ts';
   import { findPageByHash, findResumePage, type Page } from './pages.ts';
   import { BLOCK_SELECTOR, Presenter } from './presenter.ts';
-  import StorageWarning from './StorageWarning.svelte';
   import { lessonState } from './state.svelte.ts';
-  import { storedProgress } from './storedProgress.svelte.ts';
 
   interface Props {
     lang: Lang;

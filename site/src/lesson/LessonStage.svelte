@@ -2,8 +2,8 @@
   // The player of the lessons and of the article's figures. It is the playground's InteractivePlayer, directed through
   // a Stage (player/stage.ts): it labels what a story's sentence is about, and adds the scenario's cards and drawing.
   import type { ComponentProps } from 'svelte';
+  import InteractivePlayer from '../interactive/InteractivePlayer.svelte';
   import { provideStage } from '../player/stage.ts';
-  import InteractivePlayer from '../playground/InteractivePlayer.svelte';
   import { drawScenery, layOutScenario } from './drawings.ts';
   import { nextIndexes } from './nextIndexes.ts';
   import { NodeCards } from './nodeCards.ts';

@@ -4,11 +4,11 @@
   import { onMount } from 'svelte';
   import { announce, announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
+  import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { plainText, renderInlineMarkdown } from './inlineMarkdown.ts';
   import { lessonMessages } from './messages.ts';
   import type { Question } from './scenarios.ts';
   import { shuffledIndexes } from './shuffle.ts';
-  import { storedProgress } from './storedProgress.svelte.ts';
 
   interface Props {
     /** The prefix of the ID under which a solved question is stored, "PREFIX/QUESTION". Usually the lesson's name. */

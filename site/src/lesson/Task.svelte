@@ -8,7 +8,8 @@
   import { onMount, tick } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
-  import { actionTextWithRoles, playgroundMessages } from '../playground/messages.ts';
+  import { actionTextWithRoles, interactiveMessages } from '../interactive/messages.ts';
+  import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { scoreReferenceSolution } from './challengeScore.ts';
   import { explainMistake } from './explainMistake.ts';
   import { plainText } from './inlineMarkdown.ts';
@@ -18,7 +19,6 @@
   import type { Task } from './scenarios.ts';
   import { defaultValueOf, hasControl, settingOf } from './settingScales.ts';
   import { lessonState } from './state.svelte.ts';
-  import { storedProgress } from './storedProgress.svelte.ts';
   import TaskControl from './TaskControl.svelte';
 
   interface Props {
@@ -30,7 +30,7 @@
   let { lesson, task, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const playgroundText = $derived(playgroundMessages(lang));
+  const playgroundText = $derived(interactiveMessages(lang));
   let ready = $state(false);
   onMount(() => {
     ready = true;

@@ -12,7 +12,7 @@
 //
 // A learner may skip exercises, and work on with our solutions of them. A pass then stores an ID such as
 // "steps/only/install" or "exams/only/compaction", which finishes no earlier exercise.
-import type { CompletedIds, ProgressData } from './progress.ts';
+import type { CompletedIds, ProgressData } from '../progress/progress.ts';
 
 /** A unit of work for the learner, such as a lesson or a coding exercise. */
 export interface CourseItem {

@@ -1,7 +1,7 @@
 // Builds the message that Task.svelte shows when the learner makes a mistake in a task. goals.ts describes the kinds
 // of mistakes.
 import type { Lang } from '../base/lang.ts';
-import { actionText, playgroundMessages } from '../playground/messages.ts';
+import { actionText, interactiveMessages } from '../interactive/messages.ts';
 import type { Mistake } from './goals.ts';
 import { lessonMessages } from './messages.ts';
 import type { Subgoal } from './scenarios.ts';
@@ -9,7 +9,7 @@ import type { Subgoal } from './scenarios.ts';
 /** Returns a few sentences that explain a mistake. `subgoal` is the checklist item at which it happened. */
 export function explainMistake(mistake: Mistake, subgoal: Subgoal, lang: Lang): string {
   const m = lessonMessages(lang);
-  const describeAction = (line: string): string => actionText(playgroundMessages(lang), line);
+  const describeAction = (line: string): string => actionText(interactiveMessages(lang), line);
   const join = (...sentences: (string | undefined)[]): string =>
     sentences.filter(Boolean).join(lang === 'zh' ? '' : ' ');
 

@@ -102,12 +102,6 @@ const en = {
   chooseFirst: 'Choose an answer first.',
   pickAll: 'Choose all that apply.',
   progress: 'Your progress and code',
-  notKept: {
-    refused:
-      'This browser blocks storage for this website, so your progress is lost when you leave. Under “Learn” you can save a backup.',
-    newer:
-      'Another tab has a newer version of this website, so this tab no longer saves your progress. Reload it to continue.',
-  },
   figure: 'Figure 16: how long a cluster is without a leader',
   figureText:
     'For each range of election timeouts: the share of trials in which there was a leader again within that time.',
@@ -232,10 +226,6 @@ const zh: LessonMessages = {
   chooseFirst: '请先选一个答案。',
   pickAll: '选出所有正确的选项。',
   progress: '你的进度和代码',
-  notKept: {
-    refused: '这个浏览器不允许本站保存数据，离开页面后进度就会丢失。可以在“学习”页保存备份。',
-    newer: '另一个标签页打开了本站的新版本，所以这个标签页不再保存进度。请重新加载页面。',
-  },
   figure: '图 16：集群有多久没有领导者',
   figureText: '对每个选举超时范围：在该时长之内重新有了领导者的试验所占的比例。',
   withoutLeader: '没有领导者的时间，毫秒（对数）',

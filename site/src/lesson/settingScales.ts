@@ -1,6 +1,6 @@
 // Defines the positions of the slider or switch that a task shows for a setting (TaskControl.svelte). A slider has
 // few positions, so that each one is wide enough for a finger.
-import { DEFAULT_SETTINGS, SWITCHES } from '../playground/defaultSettings.ts';
+import { DEFAULT_SETTINGS, SWITCHES } from '../interactive/defaultSettings.ts';
 import { matchesAction } from './actionPatterns.ts';
 import type { Subgoal } from './schema.ts';
 

@@ -22,7 +22,8 @@
 import { tick, untrack } from 'svelte';
 import { ActionError, type ClusterRefusal, NoWasmError } from '../cluster/api.ts';
 import type { ActionTarget, LiveSession, runActions } from '../cluster/session.ts';
-import { countCompletedActions, targetNodeOf } from '../playground/suggestedAction.ts';
+import { countCompletedActions, targetNodeOf } from '../interactive/suggestedAction.ts';
+import { storedProgress } from '../progress/storedProgress.svelte.ts';
 import { type Solution, scoreLearnerSolution } from './challengeScore.ts';
 import { GoalChecker, type Mistake } from './goals.ts';
 import { initialPageScenario, initialTaskScenario } from './initialScenario.ts';
@@ -39,7 +40,6 @@ import {
 } from './scenarios.ts';
 import type { Scenario } from './schema.ts';
 import { hasControl, settingOf } from './settingScales.ts';
-import { storedProgress } from './storedProgress.svelte.ts';
 import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
 
 /** A solution must reach its goal within this time after its last action. */

@@ -11,6 +11,7 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
+  import InteractivePlayer from '../interactive/InteractivePlayer.svelte';
   import { markCause, quotedCodeByRecord } from '../player/cause.ts';
   import { describeRecord } from '../player/describe.ts';
   import { asSentence } from '../player/format.ts';
@@ -20,7 +21,6 @@
   import ServerDetails from '../player/ServerDetails.svelte';
   import { Kind } from '../player/trace.ts';
   import type { PickedItem } from '../player/view.ts';
-  import InteractivePlayer from '../playground/InteractivePlayer.svelte';
   import type { ClusterController, ClusterRun } from './controller.svelte.ts';
   import { liveClusterMessages } from './messages.ts';
   import type { CodeHighlight } from './model.ts';

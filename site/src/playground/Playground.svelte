@@ -16,8 +16,8 @@
   import { asActionTarget, LiveSession, type Playhead, runActions } from '../cluster/session.ts';
   import { decodeLink, ENGINE_VERSION, encodeLink, LinkError } from '../cluster/share.ts';
   import { fetchRun, parseRun, SCRIPT_TYPE, serializeRun, shortId, uploadRun } from '../cluster/short.ts';
-  import InteractivePlayer from './InteractivePlayer.svelte';
-  import { playgroundMessages } from './messages.ts';
+  import InteractivePlayer from '../interactive/InteractivePlayer.svelte';
+  import { interactiveMessages } from '../interactive/messages.ts';
   import { loadRun, type SavedRun, saveRun } from './savedRun.ts';
   import {
     emptyClusterScript,
@@ -32,7 +32,7 @@
     scenarios: PresetScenario[];
   }
   let { lang, scenarios }: Props = $props();
-  const m = $derived(playgroundMessages(lang));
+  const m = $derived(interactiveMessages(lang));
   /** Playback of a preset scenario starts this long before the scenario's first action. */
   const LEAD_IN_NS = 3e8;
   /** A saved run ends at most this long after its last action, because replaying hours of heartbeats is slow. */

@@ -7,12 +7,12 @@
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
-  import { type QuizScore, today } from '../lesson/progress.ts';
-  import StorageWarning from '../lesson/StorageWarning.svelte';
   import { type Choices, loadChoices, saveChoices } from '../lesson/savedChoices.ts';
   import type { Question } from '../lesson/scenarios.ts';
   import { shuffledIndexes } from '../lesson/shuffle.ts';
-  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
+  import { type QuizScore, today } from '../progress/progress.ts';
+  import StorageWarning from '../progress/StorageWarning.svelte';
+  import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { quizMessages } from './messages.ts';
 
   interface Props {

@@ -7,10 +7,10 @@
   // cards for the site's header.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { today } from '../lesson/progress.ts';
   import Question from '../lesson/Question.svelte';
-  import StorageWarning from '../lesson/StorageWarning.svelte';
-  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
+  import { today } from '../progress/progress.ts';
+  import StorageWarning from '../progress/StorageWarning.svelte';
+  import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import type { Card } from './deck.ts';
   import { reviewMessages } from './messages.ts';
   import { dueCards, nextReviewState } from './schedule.ts';

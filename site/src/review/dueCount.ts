@@ -1,6 +1,6 @@
 // Counts the questions that are due for review. The header of every page shows this number.
 import { href } from '../base/i18n.ts';
-import { ProgressStore, today } from '../lesson/progress.ts';
+import { ProgressStore, today } from '../progress/progress.ts';
 import { dueCards } from './schedule.ts';
 
 /** Fetches the IDs of all questions that can be reviewed. Returns an empty list if the request fails. */

@@ -1,6 +1,6 @@
 // Decides when a solved question is due for review. The intervals are fixed, because an adaptive scheduler such as
 // FSRS needs hundreds of rated answers.
-import type { ProgressData, ReviewState } from '../lesson/progress.ts';
+import type { ProgressData, ReviewState } from '../progress/progress.ts';
 
 /**
  * The days until the next review, indexed by the number of consecutive correct reviews. After the fourth correct

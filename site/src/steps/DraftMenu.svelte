@@ -3,7 +3,7 @@
   // code), starts a new draft from working code, and saves or opens a zip or a backup.
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
-  import { backupMessages } from '../lesson/backupMessages.ts';
+  import { backupMessages } from '../progress/backupMessages.ts';
   import { draftScope } from '../storage/draftStore.ts';
   import { readEditTime } from '../storage/editTimes.ts';
   import type { Drafts } from '../workbench/drafts.svelte.ts';

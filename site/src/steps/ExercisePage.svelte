@@ -11,9 +11,9 @@
   import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
-  import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
+  import BackupOffer from '../progress/BackupOffer.svelte';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import EditorPane from '../workbench/EditorPane.svelte';
   import FileTabs from '../workbench/FileTabs.svelte';

@@ -25,10 +25,10 @@ import {
   nextItem,
   rewriteId,
 } from '../lesson/curriculum.ts';
-import { isBackupFile, openBackup } from '../lesson/openBackup.ts';
-import { saveBackup } from '../lesson/saveBackup.ts';
-import { storedProgress } from '../lesson/storedProgress.svelte.ts';
 import type { ScenarioRequest } from '../livecluster/controller.svelte.ts';
+import { isBackupFile, openBackup } from '../progress/openBackup.ts';
+import { saveBackup } from '../progress/saveBackup.ts';
+import { storedProgress } from '../progress/storedProgress.svelte.ts';
 import { adoptCode } from '../storage/allCode.ts';
 import { readActiveIndex } from '../storage/draftStore.ts';
 import { saveVersion } from '../storage/versions.ts';

@@ -5,7 +5,7 @@ import { after, afterEach, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { readSkeleton } from '../../src/code/handoutLoader.ts';
 import type { Files } from '../../src/grader/api.ts';
-import { backupMessages } from '../../src/lesson/backupMessages.ts';
+import { backupMessages } from '../../src/progress/backupMessages.ts';
 import { filterFiles } from '../../src/storage/files.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';

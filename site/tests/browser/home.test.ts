@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import type { Page } from 'playwright-core';
-import { emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
+import { emptyProgress, encodeProgress } from '../../src/progress/progress.ts';
 import { LAB_PARTS } from '../../src/workbench/labs.ts';
 import { RELEASED } from '../released/released.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';

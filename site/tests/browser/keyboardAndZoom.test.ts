@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Locator } from 'playwright-core';
 import { plainText } from '../../src/lesson/inlineMarkdown.ts';
-import { emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
+import { emptyProgress, encodeProgress } from '../../src/progress/progress.ts';
 import { readLesson } from '../unit/course.ts';
 import { findOverflow } from './accessibility.ts';
 import { openEmpty, openSite } from './browser.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { decodeProgress, emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
 import type { Question } from '../../src/lesson/scenarios.ts';
+import { decodeProgress, emptyProgress, encodeProgress } from '../../src/progress/progress.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';
 
 let site: Site;

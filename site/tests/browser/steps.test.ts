@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
 import { nextItem } from '../../src/lesson/curriculum.ts';
-import { ProgressStore } from '../../src/lesson/progress.ts';
+import { ProgressStore } from '../../src/progress/progress.ts';
 import { addCodeUpTo, solvedFolder } from '../../src/steps/folder.ts';
 import { encodeFolderLink } from '../../src/steps/link.ts';
 import { loadExercises } from '../../src/steps/load.ts';

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
 import { requiredIds } from '../../src/lesson/scenarios.ts';
+import { emptyProgress, encodeProgress } from '../../src/progress/progress.ts';
 import { readLesson } from '../unit/course.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';
 import { playStory, waitForTaskEnd } from './lessons.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { clinicMessages } from '../../src/clinic/messages.ts';
-import { decodeBackup } from '../../src/lesson/backup.ts';
+import { decodeBackup } from '../../src/progress/backup.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { captureDownload } from './browser.ts';
 import { diagnose } from './clinic.ts';

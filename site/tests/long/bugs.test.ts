@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
-import { decodeProgress } from '../../src/lesson/progress.ts';
+import { decodeProgress } from '../../src/progress/progress.ts';
 import { LAB_PARTS } from '../../src/workbench/labs.ts';
 import { captureDownload, type Site, TIMEOUT_MS } from '../browser/browser.ts';
 import {

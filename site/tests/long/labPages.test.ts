@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readSkeleton } from '../../src/code/handoutLoader.ts';
 import type { Lab } from '../../src/grader/api.ts';
-import { decodeProgress } from '../../src/lesson/progress.ts';
+import { decodeProgress } from '../../src/progress/progress.ts';
 import { partOfPage } from '../../src/workbench/labs.ts';
 import {
   openCoding,

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createModel, parseScript } from '../../src/cluster/session.ts';
+import { actionText, interactiveMessages } from '../../src/interactive/messages.ts';
 import { DecodedRun } from '../../src/player/decodedRun.ts';
 import { describeRecord, serverCaption } from '../../src/player/describe.ts';
 import { visibleLegendItems } from '../../src/player/legendItems.ts';
@@ -10,7 +11,6 @@ import { fullRingOf, Model, timerLeft } from '../../src/player/model.ts';
 import { eventCaption, idleCaption, isOfKind, keyEventsOf } from '../../src/player/playback.ts';
 import { talliesOf } from '../../src/player/tallies.ts';
 import { Kind, MsgKind, newRecord, Role, type TraceRecord } from '../../src/player/trace.ts';
-import { actionText, playgroundMessages } from '../../src/playground/messages.ts';
 import { emptyClusterScript, INITIAL_SCRIPT } from '../../src/playground/scenarios.ts';
 import { Engine } from './engine.ts';
 
@@ -58,7 +58,7 @@ test('a changed setting has a readable caption', async () => {
 });
 
 test('the Chinese status line is a sentence', () => {
-  const m = playgroundMessages('zh');
+  const m = interactiveMessages('zh');
   assert.equal(m.done(actionText(m, 'propose S0 1 left')), '已向 S0 提议命令 left');
   assert.equal(m.done(actionText(m, 'crash S1 save')), '已让 S1 在下一次写磁盘之后崩溃');
 });

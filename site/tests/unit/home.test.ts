@@ -10,7 +10,7 @@ import {
   hasAllIds,
   rewriteId,
 } from '../../src/lesson/curriculum.ts';
-import { emptyProgress, type ProgressData } from '../../src/lesson/progress.ts';
+import { emptyProgress, type ProgressData } from '../../src/progress/progress.ts';
 
 const KINDS = { a: 'article', l: 'lesson', s: 'step', e: 'exam', p: 'part', c: 'case' } as const;
 

@@ -2,6 +2,7 @@
 // learner's actions and the simulator's records, and decides whether the task is solved.
 import { ActionError } from '../../src/cluster/api.ts';
 import { type ActionTarget, createModel, parseScript, runActions } from '../../src/cluster/session.ts';
+import { resolveRoles } from '../../src/interactive/suggestedAction.ts';
 import { GoalChecker } from '../../src/lesson/goals.ts';
 import { initialTaskScenario } from '../../src/lesson/initialScenario.ts';
 import {
@@ -12,7 +13,6 @@ import {
   type Task,
 } from '../../src/lesson/scenarios.ts';
 import type { Model } from '../../src/player/model.ts';
-import { resolveRoles } from '../../src/playground/suggestedAction.ts';
 import { startTask } from './course.ts';
 import type { Engine } from './engine.ts';
 

@@ -1,4 +1,4 @@
-import type { KeyValueStorage } from '../../src/lesson/progress.ts';
+import type { KeyValueStorage } from '../../src/progress/progress.ts';
 
 /** Returns an in-memory replacement for localStorage. Tests can inspect its entries through `texts`. */
 export function memoryStorage(

@@ -2,13 +2,13 @@
 import './svelte.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeBackup } from '../../src/lesson/backup.ts';
-import { emptyProgress } from '../../src/lesson/progress.ts';
+import { encodeBackup } from '../../src/progress/backup.ts';
+import { emptyProgress } from '../../src/progress/progress.ts';
 import { type AllCode, adoptCode, collectCode, noCode } from '../../src/storage/allCode.ts';
 import { readEditTime, recordEdit } from '../../src/storage/editTimes.ts';
 import { fakeBrowser } from './fakeBrowser.ts';
 
-const { openBackup } = await import('../../src/lesson/openBackup.ts');
+const { openBackup } = await import('../../src/progress/openBackup.ts');
 
 const codeOf = (text: string): AllCode => ({
   labs: { 'raft/raft.go': text },

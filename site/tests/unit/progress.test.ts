@@ -8,7 +8,7 @@ import {
   type ProgressData,
   ProgressError,
   ProgressStore,
-} from '../../src/lesson/progress.ts';
+} from '../../src/progress/progress.ts';
 import { fakeBrowser } from './fakeBrowser.ts';
 import { memoryStorage } from './memoryStorage.ts';
 

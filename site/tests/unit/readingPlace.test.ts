@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { loadArticlePlace } from '../../src/home/lastLocation.ts';
 import { keepReadingPlace } from '../../src/home/readingPlace.ts';
 import { ARTICLE_ID } from '../../src/lesson/curriculum.ts';
-import { ProgressStore } from '../../src/lesson/progress.ts';
+import { ProgressStore } from '../../src/progress/progress.ts';
 import { fakeBrowser } from './fakeBrowser.ts';
 
 test('only a reader who comes from the section before the last finishes the article', (t) => {

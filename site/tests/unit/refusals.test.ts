@@ -3,9 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { ActionError } from '../../src/cluster/api.ts';
-import { describeRecord } from '../../src/player/describe.ts';
-import { playerMessages } from '../../src/player/messages.ts';
-import { playgroundMessages } from '../../src/playground/messages.ts';
+import { interactiveMessages } from '../../src/interactive/messages.ts';
 import {
   describeResult,
   findArgumentRefusal,
@@ -14,7 +12,9 @@ import {
   findProposalRefusal,
   findStateRefusal,
   type Refusal,
-} from '../../src/playground/refusals.ts';
+} from '../../src/interactive/refusals.ts';
+import { describeRecord } from '../../src/player/describe.ts';
+import { playerMessages } from '../../src/player/messages.ts';
 import { emptyClusterScript, INITIAL_SCRIPT } from '../../src/playground/scenarios.ts';
 import { Engine, root } from './engine.ts';
 
@@ -76,8 +76,8 @@ const CAUSES: Record<Refusal, (() => Refusal | undefined | Promise<Refusal | und
 for (const [reason, causes] of Object.entries(CAUSES)) {
   test(`the refusal ${reason} has a sentence in both languages`, async () => {
     for (const cause of causes) assert.equal(await cause(), reason, String(cause));
-    assert.match(playgroundMessages('en').refusals[reason as Refusal], /^[A-Z][^\p{Script=Han}]+\.$/u);
-    assert.match(playgroundMessages('zh').refusals[reason as Refusal], /^[^A-Za-z]+。$/);
+    assert.match(interactiveMessages('en').refusals[reason as Refusal], /^[A-Z][^\p{Script=Han}]+\.$/u);
+    assert.match(interactiveMessages('zh').refusals[reason as Refusal], /^[^A-Za-z]+。$/);
   });
 }
 

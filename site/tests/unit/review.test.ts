@@ -1,7 +1,7 @@
 // Tests the schedule by which solved questions return for review.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { emptyProgress, type ReviewState } from '../../src/lesson/progress.ts';
+import { emptyProgress, type ReviewState } from '../../src/progress/progress.ts';
 import { dueCards, nextReviewState } from '../../src/review/schedule.ts';
 
 /**

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import type { LogChange } from '../../src/base/go.d.ts';
+import { divideFurther } from '../../src/interactive/divide.ts';
 import type { RunInfo } from '../../src/player/decodedRun.ts';
 import { formatEntry } from '../../src/player/describe.ts';
 import { failureSpotlight, findLogEvidence } from '../../src/player/failureSpotlight.ts';
@@ -24,7 +25,6 @@ import {
 import { commandText, describeLog, isLit, layOutLog } from '../../src/player/stageLog.ts';
 import { Kind } from '../../src/player/trace.ts';
 import { Variables } from '../../src/player/variables.ts';
-import { divideFurther } from '../../src/playground/divide.ts';
 
 const m = playerMessages('en');
 const RUNS = new URL('../../../labs/clinic/runs/', import.meta.url);

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createModel, parseScript, runActions, type TimedAction } from '../../src/cluster/session.ts';
+import { countCompletedActions, resolveRoles } from '../../src/interactive/suggestedAction.ts';
 import { scenarioOf, scriptOf, solutionActions } from '../../src/lesson/scenarios.ts';
-import { countCompletedActions, resolveRoles } from '../../src/playground/suggestedAction.ts';
 import { startTask, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 

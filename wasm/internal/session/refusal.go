@@ -4,7 +4,7 @@ import "errors"
 
 // A Refusal is the reason why Session.Act didn't execute an action. An error's text is meant for the author of a
 // script. The website shows a sentence for the Refusal instead, so each one needs a text in
-// site/src/playground/messages.ts.
+// site/src/interactive/messages.ts.
 type Refusal string
 
 const (

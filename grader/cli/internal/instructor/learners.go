@@ -1,7 +1,7 @@
 package instructor
 
 // This file implements grade progress, which prints a table of the progress files that learners export from the
-// website. site/src/lesson/backup.ts writes those files, which also contain the learner's code.
+// website. site/src/progress/backup.ts writes those files, which also contain the learner's code.
 
 import (
 	"cmp"

@@ -36,7 +36,7 @@ func parseProgress(data []byte) (file progressFile, ok bool) {
 }
 
 // convertExamIDs converts the IDs of versions 1 and 2, in which an exam stored the IDs of its lab parts. The old IDs
-// are explained in site/src/lesson/progress.stored.ts.
+// are explained in site/src/progress/progress.stored.ts.
 func convertExamIDs(old []string) []string {
 	has := func(id string) bool { return slices.Contains(old, id) }
 	began := slices.ContainsFunc(old, func(id string) bool { return strings.HasPrefix(id, "steps/") })

@@ -11,9 +11,9 @@ import { describeRefusal, nodeName } from '../player/describe.ts';
 import { playerMessages } from '../player/messages.ts';
 import type { ClusterState, Model, NodeState } from '../player/model.ts';
 import { Kind, Role } from '../player/trace.ts';
-import { actionText, playgroundMessages } from './messages.ts';
+import { actionText, interactiveMessages } from './messages.ts';
 
-/** The reason why an action is not performed. Each one has a sentence in PlaygroundMessages.refusals. */
+/** The reason why an action is not performed. Each one has a sentence in InteractiveMessages.refusals. */
 export type Refusal =
   | ClusterRefusal
   | 'noTimer'
@@ -71,7 +71,7 @@ export function describeResult(
   { actions, end }: { actions: readonly TimedAction[]; end: number },
   lang: Lang,
 ): { text: string; refused: boolean } {
-  const m = playgroundMessages(lang);
+  const m = interactiveMessages(lang);
   const { line, record: start = end } = actions[0]!;
   const numbersOf = (...kinds: number[]): number[] =>
     Array.from({ length: end - start }, (_, i) => start + i).filter((at) =>

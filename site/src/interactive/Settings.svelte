@@ -1,10 +1,10 @@
 <script lang="ts">
   // The settings section of ClusterMenu: sliders and switches that change the configuration of a running cluster.
   import { DEFAULT_SETTINGS, SWITCHES } from './defaultSettings.ts';
-  import type { PlaygroundMessages } from './messages.ts';
+  import type { InteractiveMessages } from './messages.ts';
 
   interface Props {
-    m: PlaygroundMessages;
+    m: InteractiveMessages;
     /** The kind of cluster, such as "raft" or "lock". It determines which settings are offered. */
     kind: string;
     servers: number;

@@ -1,10 +1,10 @@
 <script lang="ts">
   // Covers the top of the cluster after the simulator panicked, and offers two ways to continue.
   import { announce } from '../base/announce.ts';
-  import type { PlaygroundMessages } from './messages.ts';
+  import type { InteractiveMessages } from './messages.ts';
 
   interface Props {
-    m: PlaygroundMessages;
+    m: InteractiveMessages;
     /** The first line of the panic's output. */
     reason: string;
     /** Undefined if there is no action to undo. */

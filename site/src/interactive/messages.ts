@@ -164,9 +164,9 @@ const en = {
   nothingDone: 'Nothing yet.',
 };
 
-export type PlaygroundMessages = typeof en;
+export type InteractiveMessages = typeof en;
 
-const zh: PlaygroundMessages = {
+const zh: InteractiveMessages = {
   loading: '正在启动集群……',
   opening: '集群正在启动。你可以让服务器崩溃、断开链路、回到过去，并分享你的发现。',
   noWasm: '这个浏览器不支持 WebAssembly，或者已被关闭。文字可以阅读，但无法显示运行中的集群。',
@@ -309,12 +309,12 @@ const zh: PlaygroundMessages = {
   nothingDone: '还没有。',
 };
 
-export function playgroundMessages(lang: Lang): PlaygroundMessages {
+export function interactiveMessages(lang: Lang): InteractiveMessages {
   return lang === 'zh' ? zh : en;
 }
 
 /** Describes an action in the user's language. For example, "propose S0 1 x" becomes "Propose x to S0". */
-export function actionText(m: PlaygroundMessages, line: string): string {
+export function actionText(m: InteractiveMessages, line: string): string {
   // A line that starts with "c." is Starlark code from a test, and is quoted unchanged.
   if (line.startsWith('c.')) return m.phrases.test(line);
   const text = describeAction(m, line);
@@ -322,7 +322,7 @@ export function actionText(m: PlaygroundMessages, line: string): string {
 }
 
 /** Returns the label for an action in a node's menu. Common actions omit the node's name, as in "Propose x". */
-export function actionButtonText(m: PlaygroundMessages, line: string): string {
+export function actionButtonText(m: InteractiveMessages, line: string): string {
   const [verb, , ...rest] = line.split(' ');
   if (verb === 'timeOut') return m.timeOut;
   if (verb === 'propose')
@@ -336,14 +336,14 @@ export function actionButtonText(m: PlaygroundMessages, line: string): string {
 }
 
 /** Like actionText, but also translates roles. For example, "crash follower1" becomes "Crash a follower". */
-export function actionTextWithRoles(m: PlaygroundMessages, line: string): string {
+export function actionTextWithRoles(m: InteractiveMessages, line: string): string {
   return actionText(m, line).replace(
     /\b(leader|oldLeader|follower|down)\d*\b/g,
     (role, kind: string) => m.roles[kind] ?? role,
   );
 }
 
-function describeAction(m: PlaygroundMessages, line: string): string {
+function describeAction(m: InteractiveMessages, line: string): string {
   // Isolating or reconnecting a server takes one line per direction. Describe those lines as a single action.
   const [, linkVerb, node] = /^(cut|heal) (\S+) all\n/.exec(line) ?? [];
   if (linkVerb) return `${linkVerb === 'cut' ? m.isolate : m.healOne} ${node}`;
@@ -368,7 +368,7 @@ function describeAction(m: PlaygroundMessages, line: string): string {
       if (/leader|rest/.test(line)) return m.divideNetwork;
       return `${m.verbs[verb]} ${(rest[0] ?? '').split('/').join(' | ')}`;
     case 'crash': {
-      const point = rest.slice(1).join(' ') as keyof PlaygroundMessages['crashPoints'];
+      const point = rest.slice(1).join(' ') as keyof InteractiveMessages['crashPoints'];
       return m.phrases.crash(subject, m.crashPoints[point] ?? point);
     }
     case 'delayMessage':

@@ -7,12 +7,12 @@
   import type { LiveSession } from '../cluster/session.ts';
   import { formatMilliseconds, nodeName } from '../player/describe.ts';
   import { Kind } from '../player/trace.ts';
-  import { actionText, type PlaygroundMessages } from './messages.ts';
+  import { actionText, type InteractiveMessages } from './messages.ts';
   import chineseNames from './propertyNames.zh.json';
   import Settings from './Settings.svelte';
 
   interface Props {
-    m: PlaygroundMessages;
+    m: InteractiveMessages;
     lang: Lang;
     session: LiveSession;
     /** The cluster's settings at the playhead, by name. */

@@ -8,7 +8,7 @@
   import type { LiveSession } from '../cluster/session.ts';
   import { formatBytes, messageText, nodeName } from '../player/describe.ts';
   import type { ClusterState } from '../player/model.ts';
-  import { actionButtonText, actionText, type PlaygroundMessages } from './messages.ts';
+  import { actionButtonText, actionText, type InteractiveMessages } from './messages.ts';
   import {
     findArgumentRefusal,
     findDelayRefusal,
@@ -22,7 +22,7 @@
   } from './refusals.ts';
 
   interface Props {
-    m: PlaygroundMessages;
+    m: InteractiveMessages;
     session: LiveSession;
     /** The cluster's state at the playhead. */
     state: ClusterState;

@@ -18,7 +18,7 @@
   import ClusterMenu from './ClusterMenu.svelte';
   import { divideFurther } from './divide.ts';
   import { MenuFocus } from './focus.ts';
-  import { actionText, playgroundMessages } from './messages.ts';
+  import { actionText, interactiveMessages } from './messages.ts';
   import PanicNotice from './PanicNotice.svelte';
   import { describeResult, type Refusal } from './refusals.ts';
   import { resolveRoles, targetNodeOf } from './suggestedAction.ts';
@@ -96,7 +96,7 @@
     ...playerProps
   }: Props = $props();
 
-  const m = $derived(playgroundMessages(lang));
+  const m = $derived(interactiveMessages(lang));
   const model = $derived(session.model);
 
   let player: Player | undefined = $state();
