@@ -103,7 +103,7 @@
 </script>
 
 {#if huntResult?.found}
-  {const { found } = $derived(huntResult)}
+  {const found = $derived(huntResult.found)}
   <details>
     <summary>{m.huntFound(found.scenario, found.actionsBefore, found.actions)}</summary>
     <pre class="script">{found.script.replace(/^#.*\n+/gm, '')}</pre>
@@ -114,7 +114,7 @@
 {/if}
 <div>
   {#if verdict}
-    {const { result } = $derived(verdict)}
+    {const result = $derived(verdict.result)}
     {const count = $derived(countLabel(m, result))}
     {const changed = $derived(testChanges.fixed + testChanges.broke > 0)}
     {const better = $derived(testChanges.fixed > 0 && testChanges.broke === 0)}
@@ -203,7 +203,7 @@
   {#if huntResult || stopped}
     <!-- A random scenario or a stopped grading earns no points, so there is no submission to save. -->
   {:else if verdict && subject?.files}
-    {const { files } = $derived(subject)}
+    {const files = $derived(subject.files)}
     <p class="actions">
       <button
         title={m.submissionTitle}

@@ -473,7 +473,7 @@
         <p class="edited">{m.stale}</p>
       {/if}
       {#if lastCheck?.blamed}
-        {const { blamed } = $derived(lastCheck)}
+        {const blamed = $derived(lastCheck.blamed)}
         <ExerciseVerdict
           {lang}
           {blamed}
@@ -489,7 +489,7 @@
           onwatch={blamed.cluster && (() => pageState.showFailedRun(blamed.cluster!))}
         />
       {:else if exam.failed}
-        {const { failed } = $derived(exam)}
+        {const failed = $derived(exam.failed)}
         <RewriteVerdict
           {lang}
           {failed}
