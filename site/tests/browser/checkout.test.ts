@@ -203,6 +203,8 @@ test('a student replays a failure, reads its line and its prints, repeats it and
   const { page, errors } = await openPage(t, 'checkout/');
   await page.setViewportSize({ width: 1366, height: 657 });
   await drop(page, dir);
+  await page.getByRole('button', { name: 'Run 4A' }).waitFor(); // the last lab that was begun
+  await page.getByRole('radio', { name: '3A' }).check();
   assert.match(await page.innerText('[data-test="election/initial"]'), /TestInitialElection3A/);
 
   await page.getByRole('button', { name: 'Run 3A' }).click();
