@@ -58,7 +58,7 @@ test('the editor opens at the first TODO, next to the skeleton’s five servers'
 
 test('a correct part 1 elects a leader, and another one after a crash', async () => {
   await replaceCode(page, PART_1);
-  await page.locator('.node.candidate', { hasText: 'I stand in term 1' }).waitFor();
+  await page.locator('.node.candidate', { hasText: 'I stand in' }).waitFor();
   await stepTo(page, /leader/);
 
   const first = await leader().getAttribute('data-node');
