@@ -11,6 +11,7 @@
   import { announce } from '../base/announce.ts';
   import { fetchGzippedText } from '../base/fetchFile.ts';
   import { type Lang, verbatim } from '../base/lang.ts';
+  import { showAnswer } from '../base/showAnswer.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import Question from '../lesson/Question.svelte';
   import type { Question as QuestionData, Text } from '../lesson/scenarios.ts';
@@ -156,12 +157,11 @@
   }
 
   /** Applies one of the proposed fixes in the editor. */
-  async function applyFix(fix: Fix): Promise<void> {
+  function applyFix(fix: Fix): void {
     chosen = { fix };
 
     // Opening the editor narrows the text column, which can push the focused button out of view.
-    await tick();
-    document.activeElement?.scrollIntoView({ block: 'nearest' });
+    void showAnswer(() => [document.activeElement]);
   }
 
   /** Shows the result of a check. A case that was solved before stays solved, whatever the result. */
@@ -176,8 +176,7 @@
 
     storedProgress.markDone('clinic', name);
 
-    await tick();
-    ruleSection?.scrollIntoView({ block: 'nearest' });
+    await showAnswer(() => [ruleSection]);
     // A passing test removes the test button. If that button had the focus, focus the link to the next case.
     if (document.activeElement === document.body) ruleSection?.querySelector('a')?.focus();
   }

@@ -151,10 +151,6 @@
     workbench.highlightFailure(line?.file === file ? { ...rest, line } : rest);
   }
 
-  function scrollIntoView(card: Element): void {
-    card.scrollIntoView({ block: 'nearest' });
-  }
-
   onMount(() => {
     workbench.showFile(file, code);
     workbench.restoreCursor();
@@ -213,13 +209,13 @@
   <div>
     {#if check.progress !== undefined}
       <Announce text={spokenSentences(lang, m.ownTestPasses, m.checkingOthers)} isVerdict />
-      <div class="card" data-verdict="pending" {@attach scrollIntoView}>
+      <div class="card" data-verdict="pending">
         <h2>{m.ownTestPasses}</h2>
         <!-- Some screen readers announce each change of a progress bar. -->
         <p><progress value={check.progress} aria-hidden="true"></progress> {m.checkingOthers}</p>
       </div>
     {:else if check.searching && ownFailure}
-      <div class="card wrong" data-verdict="searching" {@attach scrollIntoView}>
+      <div class="card wrong" data-verdict="searching">
         <h2>{m.stillFails}</h2>
         <FailureView {lang} failure={bareFailure(ownFailure)} searching />
       </div>
@@ -227,11 +223,7 @@
       {const { headline } = $derived(result.verdict)}
       {const { part, name: test, failure } = $derived(result.verdict.failed)}
       <Announce text={spokenFailure(lang, headline[lang], inEditor(failure).opening)} isVerdict />
-      <div
-        class={['card', { wrong: isCurrent }]}
-        data-verdict={isCurrent ? 'failed' : 'edited'}
-        {@attach scrollIntoView}
-      >
+      <div class={['card', { wrong: isCurrent }]} data-verdict={isCurrent ? 'failed' : 'edited'}>
         {#if isCurrent}
           <h2>{headline[lang]} <code>{part}/{test}</code></h2>
           {@render fixExplanation()}
@@ -254,7 +246,7 @@
     {:else if result}
       <Announce text={result.verdict.headline[lang]} isVerdict />
       {#if isCurrent}
-        <div class="card passed" data-verdict="passed" {@attach scrollIntoView}>
+        <div class="card passed" data-verdict="passed">
           <h2>{result.verdict.headline[lang]}</h2>
           {@render fixExplanation()}
           {@render logButton(result)}

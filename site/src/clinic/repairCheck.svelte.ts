@@ -67,6 +67,7 @@ export class RepairCheck {
     recordResult(ownTestPassed ? 'unfinished' : grading);
     if (signal.aborted || !ownVerdict) return;
 
+    this.workbench.showResult();
     try {
       if (!ownTestPassed) {
         this.searching = true;
@@ -105,6 +106,7 @@ export class RepairCheck {
 
     const repaired = !verdict.failed;
     this.result = { ...this.runToPlay(verdict, program, ownTest), verdict, workerPool, repaired };
+    this.workbench.showResult();
     return repaired;
   }
 

@@ -1,4 +1,5 @@
 import { tick } from 'svelte';
+import { showAnswer } from '../base/showAnswer.ts';
 
 /**
  * Moves the focus to the element that a click has just added to the page, so that a screen reader reads it. The
@@ -12,5 +13,5 @@ export async function reveal(find: () => HTMLElement | null | undefined): Promis
   element.focus({ preventScroll: true });
   // A solved step brings the whole next step into view. The details of an event need that event above them.
   if (element.matches('h3, .moment')) element.scrollIntoView({ block: 'start' });
-  else (element.closest('li') ?? element).scrollIntoView({ block: 'nearest' });
+  else await showAnswer(() => [element.closest('li') ?? element]);
 }

@@ -349,7 +349,7 @@
     const recordResult = 'files' in input ? keepRun(project.snapshot, tests.subject) : undefined;
     if (!(await workbench.grade(tests.selection, input))) notice = { text: m.cancelled };
     recordResult?.(grading, passedParts());
-    result.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
+    workbench.showResult();
 
     // If the part passed, move the keyboard focus from the run button to the link to the next part.
     if (document.activeElement?.matches('.runbar .btn')) result.querySelector<HTMLElement>('.now')?.focus();
@@ -397,7 +397,7 @@
     if (grading.error?.problems.length) checker.setProblems(grading.error.problems);
 
     const found = grading.huntResult?.found;
-    if (!found) return;
+    if (!found) return workbench.showResult();
     huntScenario = found.script;
     testScope = 'found';
     await run({ files: subject.files });
@@ -624,7 +624,7 @@
   ondrop={(e) => {
     e.preventDefault();
     dropping = false;
-    if (e.dataTransfer) void importFiles(e.dataTransfer.files);
+    if (e.dataTransfer) void importFiles(e.dataTransfer.files).then(() => workbench.showResultPane());
   }}
 />
 
@@ -821,7 +821,7 @@
     hidden
     bind:this={picker}
     onchange={() => {
-      void importFiles(picker.files ?? []);
+      void importFiles(picker.files ?? []).then(() => workbench.showResultPane());
       picker.value = '';
     }}
   >

@@ -3,6 +3,7 @@
   // loads its run into the cluster pane.
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import { showAnswer } from '../base/showAnswer.ts';
   import type { Lab, ReportProblem } from '../grader/api.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import LogButton from '../workbench/LogButton.svelte';
@@ -71,7 +72,7 @@
     if (test === shownName) showInCluster();
     chosenName = test;
     explanation.focus({ preventScroll: true });
-    explanation.firstElementChild?.scrollIntoView({ block: 'nearest' });
+    void showAnswer(() => [explanation, explanation.firstElementChild]);
   }
 
   /**

@@ -9,6 +9,7 @@
   import Announce from '../base/Announce.svelte';
   import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
+  import { showAnswer } from '../base/showAnswer.ts';
   import StorageWarning from '../progress/StorageWarning.svelte';
   import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { lessonMessages } from './messages.ts';
@@ -108,7 +109,7 @@
     await tick();
     focusText(block);
     // On a phone, there is only room for a prediction's question and choices.
-    (block.querySelector('.prediction fieldset') ?? block).scrollIntoView({ block: 'nearest' });
+    await showAnswer(() => [block.querySelector('.prediction fieldset') ?? block]);
   }
 
   /**

@@ -6,6 +6,7 @@
   import { announce } from '../base/announce.ts';
   import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
+  import { showAnswer } from '../base/showAnswer.ts';
   import { plainText } from './inlineMarkdown.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
@@ -36,16 +37,16 @@
   const playedCount = $derived(story?.playedCount ?? 0);
 
   let box: HTMLElement;
-  // Scroll to the question that awaits the learner's prediction, or else to the current sentence. When the story ends,
-  // scroll to the content that follows the story.
+  // Show the current sentence with its prediction's verdict, or a question that awaits the learner's prediction. When
+  // the story ends, also show the content that follows it.
   $effect(() => {
     if (current < 0 || !story?.hasNavigated) return;
     const ended = playedCount === sentences.length && current === playedCount - 1;
-    void tick().then(() => {
-      const following = ended ? box.parentElement!.nextElementSibling : null;
-      const target = following ?? box.querySelector('fieldset') ?? box.querySelector('[aria-current]');
-      target?.scrollIntoView({ block: 'nearest' });
-    });
+    void showAnswer(() => [
+      ended ? box.parentElement!.nextElementSibling : box.querySelector('[aria-current]'),
+      box.querySelector('li:has([aria-current]) .expected'),
+      box.querySelector('fieldset'),
+    ]);
   });
 
   // A story is silent until the learner moves through it. Its first sentence is read with the page's text.

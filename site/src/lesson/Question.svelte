@@ -4,6 +4,7 @@
   import { onMount } from 'svelte';
   import { announce, announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
+  import { showAnswer } from '../base/showAnswer.ts';
   import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { plainText, renderInlineMarkdown } from './inlineMarkdown.ts';
   import { lessonMessages } from './messages.ts';
@@ -82,8 +83,13 @@
     check();
   }
 
+  let form: HTMLElement;
+
   function check(): void {
     submittedNothing = !picked.some((p) => p);
+    // With several choices, their reasons don't tell whether one is missing. So the verdict matters more.
+    const parts = isMultiSelect ? ['.choice:has(.why)', '.verdict'] : ['.verdict', '.choice:has(.why)'];
+    void showAnswer(() => parts.map((selector) => form.querySelector(selector)));
     if (submittedNothing) {
       announce(m.chooseFirst);
       return;
@@ -108,6 +114,7 @@
 >
   <p class="kind">{m.question} <span class="state">{done ? `✓ ${m.solved}` : ''}</span></p>
   <form
+    bind:this={form}
     onsubmit={(e) => {
       e.preventDefault();
       check();

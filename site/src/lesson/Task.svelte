@@ -5,9 +5,10 @@
   //
   // The text after a task gives away the outcome. lesson.css hides that text until the attribute data-over is set,
   // which happens when the task is solved, watched or skipped.
-  import { onMount, tick } from 'svelte';
+  import { onMount } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
+  import { showAnswer } from '../base/showAnswer.ts';
   import { actionTextWithRoles, interactiveMessages } from '../interactive/messages.ts';
   import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { scoreReferenceSolution } from './challengeScore.ts';
@@ -84,11 +85,20 @@
   });
 
   let box: HTMLElement;
-  // Scroll to the message about a mistake, or else to the current checklist item. A phone shows only a few lines of
-  // the text, so either could be out of view.
+  const showParts = (...selectors: string[]): void =>
+    void showAnswer(() => selectors.map((selector) => box.querySelector(selector)));
+
+  // A phone shows only a few lines of the text. So follow the checklist, and any message about a setback.
   $effect(() => {
-    if (explanation || (active && completed > 0 && !lessonState.showingSolution))
-      (box.querySelector('.setback') ?? box.querySelector('.next'))?.scrollIntoView({ block: 'nearest' });
+    if (!active || lessonState.showingSolution || lessonState.goalReached) return;
+    // Each value is read, so that a change of any of them reruns the effect.
+    const news = [completed, explanation, lessonState.stuck, lessonState.goalRestarted];
+    if (news.some(Boolean)) showParts('.next', '.again');
+  });
+
+  // At the end, return to the prediction's verdict, which is above the checklist. A challenge compares the solutions.
+  $effect(() => {
+    if (active && lessonState.goalReached) showParts('.solutions', '.expected', '.expected b:last-of-type');
   });
 
   function skip(): void {
@@ -98,13 +108,10 @@
   }
 
   /** Records the learner's prediction, which reveals the checklist. The task gets taller, so scroll it into view. */
-  async function choose(choice: number): Promise<void> {
+  function choose(choice: number): void {
     hasJustPredicted = true;
     lessonState.recordPrediction(task, choice);
-    await tick();
-    box.scrollIntoView({ block: 'nearest' });
-    // In a low window, the task is taller than the text's pane.
-    box.querySelector('.next')?.scrollIntoView({ block: 'nearest' });
+    void showAnswer(() => [box, box.querySelector('.next')]);
   }
 </script>
 

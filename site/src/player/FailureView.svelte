@@ -1,9 +1,10 @@
 <script lang="ts">
   // A failure as every page shows it: its opening, and hints on request. Go chooses the opening
   // (grader/explain/view), and this component draws all of it. A page may add FailureEvidence as a child.
-  import { type Snippet, tick, untrack } from 'svelte';
+  import { type Snippet, untrack } from 'svelte';
   import type { Cause, Opening, Text } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
+  import { showAnswer } from '../base/showAnswer.ts';
   import CodeQuote from './CodeQuote.svelte';
   import { causeCode } from './cause.ts';
   import type { BriefFailure } from './decodedRun.ts';
@@ -67,10 +68,9 @@
   let view: HTMLElement;
 
   /** The result pane is low, so the new hint may appear below its edge. */
-  async function revealHint(): Promise<void> {
+  function revealHint(): void {
     revealedHints++;
-    await tick();
-    [...view.querySelectorAll('.hint')].at(-1)?.scrollIntoView({ block: 'nearest' });
+    void showAnswer(() => [[...view.querySelectorAll('.hint')].at(-1)]);
   }
 </script>
 

@@ -55,12 +55,10 @@
 
   const panes = new Panes('steps');
   let layout: CodingLayout;
-  let result: HTMLElement;
 
   // svelte-ignore state_referenced_locally
   const pageState = new ExercisePageState(lang, exerciseSet, curriculum, {
     showPane: (pane) => layout.showPane(pane),
-    showResult: () => result.scrollIntoView({ block: 'nearest' }),
   });
   const { workbench, drafts, items, lastItem, exam, finaleTests } = pageState;
   const { downloads, grading } = workbench;
@@ -447,7 +445,7 @@
         onchoose={(draft) => pageState.chooseDraft(draft)}
         onsave={() => pageState.saveZip()}
         onbackup={() => pageState.saveBackup()}
-        onopen={(file) => pageState.importFile(file, skeletonHashes)}
+        onopen={(file) => pageState.importFile(file, skeletonHashes).then(() => workbench.showResultPane())}
         onfresh={startFresh}
       />
     {/snippet}
@@ -467,7 +465,7 @@
         <Announce text={pageState.notice} />
       {/if}
     {/snippet}
-    <div bind:this={result}>
+    <div>
       <EarlierTests {lang} {pageState} />
       {#if failureIsOld}
         <p class="edited">{m.stale}</p>

@@ -1,8 +1,8 @@
 <script lang="ts">
   // Shows an exercise's task on the exercise page. Below the task, the learner can reveal help one level at a time:
   // first the hints, then pseudocode, and finally the solution.
-  import { tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import { showAnswer } from '../base/showAnswer.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import type { Exercise } from './exercises.ts';
   import { exerciseMessages } from './messages.ts';
@@ -25,8 +25,7 @@
 
   async function revealNextLevel(): Promise<void> {
     shownCount++;
-    await tick();
-    footer.scrollIntoView({ block: 'nearest' });
+    await showAnswer(() => [footer, footer.previousElementSibling]);
 
     // The button disappears after the last level, so move the keyboard focus to the newly revealed text.
     if (!helpLevels[shownCount])

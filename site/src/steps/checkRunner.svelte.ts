@@ -213,8 +213,7 @@ export class CheckRunner {
       this.page.scenarioRequest = { scenario: this.page.successScenario, interactive: true };
       this.layout.showPane('cluster');
     } else {
-      await tick();
-      this.layout.showResult();
+      this.page.workbench.showResult();
     }
   }
 
@@ -243,7 +242,7 @@ export class CheckRunner {
     // Leave the cursor alone if the provisional verdict has already put it there.
     if (!shownBefore || shownBefore.exercise !== blamed.exercise) {
       this.markMistake(blamed);
-      this.layout.showResult();
+      this.page.workbench.showResult();
     }
     if (!run) return;
 

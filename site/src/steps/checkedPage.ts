@@ -11,10 +11,9 @@ import type { BackgroundTests } from './backgroundTests.svelte.ts';
 import type { Blame, FailedRun } from './blame.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
 
-/** The callbacks that bring parts of the page into view. */
+/** Brings a pane of the page into view. */
 export interface Layout {
   showPane(pane: 'text' | 'cluster'): void;
-  showResult(): void;
 }
 
 /** The result of a check, with the files and the item that were checked. */

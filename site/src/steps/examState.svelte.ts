@@ -1,7 +1,6 @@
 // The state of an exam's rewrite. In a rewrite, the learner writes whole functions again, in a copy of the code that is
 // stored with the draft. Only runs of whole clusters judge the copy, and the exercises never read it. A learner who skips
 // the rewrite takes the exam with the exercises' code, which pageState.svelte.ts handles.
-import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
 import type { ExamBrief, Failure, Result } from '../grader/api.ts';
 import type { Subject } from '../workbench/subject.ts';
@@ -178,8 +177,7 @@ export class ExamState {
       this.page.scenarioRequest = { scenario, interactive: true };
       this.layout.showPane('cluster');
     } else {
-      await tick();
-      this.layout.showResult();
+      this.page.workbench.showResult();
     }
   }
 
@@ -195,8 +193,7 @@ export class ExamState {
 
     const preliminary = { ...run, ...subject, brief, unwritten, searching: unwritten.length === 0 };
     this.failed = preliminary;
-    await tick();
-    this.layout.showResult();
+    this.page.workbench.showResult();
     if (!preliminary.searching) return;
 
     if (brief.canRepeat) this.page.loadFailedRun(run);

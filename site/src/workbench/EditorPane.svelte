@@ -33,7 +33,8 @@
   const { host, downloads, grading, checker, missingFeatures } = $derived(workbench);
   const m = $derived(codeMessages(host.lang));
   let editorContainer: HTMLElement;
-  onMount(() => workbench.mount(editorContainer));
+  let result = $state<HTMLElement>();
+  onMount(() => workbench.mount(editorContainer, result!));
 
   let button: HTMLElement | undefined = $state();
 
@@ -41,7 +42,6 @@
     button?.focus();
   }
 
-  let result = $state<HTMLElement>();
   const hasErrors = $derived(checker.problems.length > 0);
   /** Without a toolbar, the result can't be collapsed, because it contains the only way to go on. */
   const resultIsCollapsed = $derived(label !== '' && panes.isCollapsed('result'));

@@ -28,11 +28,13 @@ import { type Diagnostic, lintGutter, lintKeymap, setDiagnostics } from '@codemi
 import { diff, unifiedMergeView } from '@codemirror/merge';
 import { highlightSelectionMatches, searchKeymap } from '@codemirror/search';
 import {
+  Annotation,
   type ChangeSet,
   Compartment,
   EditorState,
   type Extension,
   type StateEffect,
+  StateField,
 } from '@codemirror/state';
 import {
   drawSelection,
@@ -155,12 +157,21 @@ const keepCursorAboveToolbar = EditorView.cursorScrollMargin.compute(['selection
   y: isPhone() ? 64 : 5,
 }));
 
+/** Marks a jump that the learner didn't ask for, such as the jump to a failure's cause. */
+const unaskedJump = Annotation.define<boolean>();
+
+/** Whether the cursor is still where such a jump has put it. */
+const isAfterUnaskedJump = StateField.define<boolean>({
+  create: () => false,
+  update: (was, tr) => tr.annotation(unaskedJump) ?? (was && !tr.selection && !tr.docChanged),
+});
+
 /**
- * When the page jumps to a line while the editor isn't focused, this handler scrolls only the editor. By default, the
- * whole page would scroll too, and on a phone it would move away from the task or the cluster.
+ * Scrolls only the editor, if it isn't focused or the learner didn't ask for the jump. By default, the whole page would
+ * scroll too, and on a phone it would move away from the task, the cluster or the verdict.
  */
 export const scrollEditorOnly = EditorView.scrollHandler.of((view, { head }) => {
-  if (view.hasFocus) return false;
+  if (view.hasFocus && !view.state.field(isAfterUnaskedJump, false)) return false;
 
   // A phone's first screen has room for only the first few lines of the editor.
   const center = view.scrollDOM.clientHeight / 2;
@@ -344,6 +355,7 @@ export class Editor {
       highlightSelectionMatches(),
       EditorState.tabSize.of(2),
       keepCursorVisible,
+      isAfterUnaskedJump,
       scrollEditorOnly,
       keepCursorAboveToolbar,
       indentUnit.of('\t'),
@@ -520,14 +532,16 @@ export class Editor {
   goToLine(line: number, focus = true, side: 'start' | 'end' = 'start'): void {
     const { doc } = this.view.state;
     const target = doc.line(Math.min(Math.max(line, 1), doc.lines));
-    this.select(side === 'end' ? target.to : target.from);
+    const at = side === 'end' ? target.to : target.from;
+    this.select(at, at, focus);
     if (focus) this.view.focus();
   }
 
   /** Selects the text between two offsets, and scrolls it to the center. */
-  select(anchor: number, head = anchor): void {
+  select(anchor: number, head = anchor, isAskedFor = true): void {
     this.view.dispatch({
       selection: { anchor, head },
+      annotations: unaskedJump.of(!isAskedFor),
       effects: EditorView.scrollIntoView(head, { y: 'center' }),
     });
   }

@@ -16,6 +16,7 @@
 
 import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
 import type { Lang } from '../base/lang.ts';
+import { showAnswer } from '../base/showAnswer.ts';
 import { type Edit, type Files, type Fix, GraderError, type Opening } from '../grader/api.ts';
 import { missingBrowserFeatures } from '../grader/load.ts';
 import { ClusterController } from '../livecluster/controller.svelte.ts';
@@ -82,6 +83,8 @@ export class Workbench {
   activeFile = $state('');
   readonly host: WorkbenchHost;
   private readonly m: CodeMessages;
+  /** The pane below the editor. Its first child holds the page's notices. */
+  private resultPane: HTMLElement | undefined;
   /** The most recent highlight, and the version of the files for which its line numbers are valid. */
   private lastHighlight: { highlight: CodeHighlight | undefined; version: number } | undefined;
   /** The last input and output of gofmt for each file. */
@@ -125,8 +128,9 @@ export class Workbench {
   }
 
   /** Creates the editor and starts the downloads. Returns a function that destroys the editor and the web workers. */
-  mount(parent: HTMLElement): () => void {
+  mount(parent: HTMLElement, resultPane: HTMLElement): () => void {
     const { host } = this;
+    this.resultPane = resultPane;
     this.editor = new Editor(parent, this.m.editor, this.m.keyLeave, {
       changed: (file, text) => {
         host.write(file, text);
@@ -208,6 +212,18 @@ export class Workbench {
       this.editor.select(cursor.anchor, cursor.head);
   }
 
+  /** Brings the last grading's result into view. A learner who has edited the code meanwhile keeps their place. */
+  showResult(): void {
+    if (this.standing === 'current') this.showResultPane();
+  }
+
+  /** Brings the pane below the editor into view, from its top, where the notices and the errors are. */
+  showResultPane(): void {
+    const { resultPane } = this;
+    resultPane?.scrollTo(0, 0);
+    void showAnswer(() => [resultPane, resultPane?.firstElementChild]);
+  }
+
   /** Opens and highlights the code that a failure quotes. */
   highlightFailure(opening: Opening): void {
     this.highlight(failureHighlight(opening), false);
@@ -265,6 +281,8 @@ export class Workbench {
       downloads.error = '';
     }
     if (grading.error?.problems.length) this.checker.setProblems(grading.error.problems);
+    // A page shows a verdict itself, because it may have to explain the verdict first, or prefer the cluster.
+    if (!grading.verdict) this.showResult();
     return completed;
   }
 

@@ -57,6 +57,7 @@ function fakePage(files = solvedFolder(exerciseSet, 7)) {
       grading,
       downloads: { workerPool: { blame: async () => ({ step: 4, shown: 0, cluster: -1, lines: [] }) } },
       formatFiles: ignore,
+      showResult: ignore,
       grade: (selection: TestSelection) => {
         selections.push(selection);
         grading.verdict = next.verdict;
@@ -64,7 +65,7 @@ function fakePage(files = solvedFolder(exerciseSet, 7)) {
     },
   };
 
-  const layout = { showPane: ignore, showResult: ignore };
+  const layout = { showPane: ignore };
   const runner = new CheckRunner(page as unknown as CheckedPage, 'en', layout);
   const check = (): Promise<void> => {
     void runner.run();
