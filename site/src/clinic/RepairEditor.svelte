@@ -239,9 +239,7 @@
         {#if failure.prints}
           {@render prints(failure.prints)}
         {/if}
-        {#if result.verdict.outcome}
-          {@render logButton(result)}
-        {/if}
+        {@render logButton(result)}
       </div>
     {:else if result}
       <Announce text={result.verdict.headline[lang]} isVerdict />
@@ -260,7 +258,10 @@
         {:else}
           <p class="edited">{cm.stale}</p>
         {/if}
+        {const index = $derived(grading.outcomes.findIndex((o) => o?.failure))}
+        {const run = $derived({ name: clinicCase.test, index, outcome: grading.outcomes[index]! })}
         <FailureView {lang} failure={bareFailure(ownFailure)} />
+        {@render logButton({ program: grading.verdict, run })}
       </div>
     {/if}
   </div>
@@ -279,7 +280,7 @@
   </details>
 {/snippet}
 
-{#snippet logButton({ program, run }: CheckedRepair)}
+{#snippet logButton({ program, run }: Pick<CheckedRepair, 'program' | 'run'>)}
   {const source = $derived(logOfRun(program, run, { lang, onlyFile: { path: file, name: clinicCase.file } }))}
   <div class="actions"><LogButton {lang} {source} /></div>
 {/snippet}

@@ -5,7 +5,9 @@
   import Announce from '../base/Announce.svelte';
   import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
+  import LogButton from '../workbench/LogButton.svelte';
   import { spokenSentences } from '../workbench/spokenVerdict.ts';
+  import { logOfFailedRun } from './blame.ts';
   import { checkMessages } from './checkMessages.ts';
   import type { Exercise } from './exercises.ts';
   import FailureMessage from './FailureMessage.svelte';
@@ -45,7 +47,7 @@
       {:else}
         <FailureMessage {lang} {blamed} files={late.files} />
       {/if}
-      <p class="links">
+      <div class="links">
         {#if blamed.exercise && blamed.exercise !== exercise}
           {const { name, number, title } = $derived(blamed.exercise)}
           <a href="#{name}">{t.openStep(number, title)}</a>
@@ -53,7 +55,10 @@
         {#if item.name !== exercise.name}
           <a href="#{exercise.name}">{m.checkAgain(exercise.number)}</a>
         {/if}
-      </p>
+        {#if blamed.kind !== 'unwritten'}
+          <LogButton {lang} source={logOfFailedRun(lang, late.verdict, blamed.run)} looksLikeLink />
+        {/if}
+      </div>
     </div>
   {/if}
 {/if}
@@ -78,6 +83,7 @@
   }
   .links {
     flex-wrap: wrap;
+    margin-block: 0.3rem 0.5rem;
   }
   .earlier-tests {
     margin: 0.3rem 0;

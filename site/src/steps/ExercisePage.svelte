@@ -26,6 +26,7 @@
   import { spokenSentences } from '../workbench/spokenVerdict.ts';
   import { standingOf } from '../workbench/subject.ts';
   import Versions from '../workbench/Versions.svelte';
+  import { logOfFailedRun } from './blame.ts';
   import CallerView from './CallerView.svelte';
   import { countWrittenLines } from './credit.ts';
   import DraftMenu from './DraftMenu.svelte';
@@ -485,6 +486,7 @@
           focused={focusedExercise}
           ongo={(target, line) => pageState.showGap(target, true, line)}
           onwatch={blamed.cluster && (() => pageState.showFailedRun(blamed.cluster!))}
+          log={logOfFailedRun(lang, lastCheck.verdict!, blamed.run)}
         />
       {:else if exam.failed}
         {const failed = $derived(exam.failed)}

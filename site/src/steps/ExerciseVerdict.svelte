@@ -6,6 +6,8 @@
   import type { Files } from '../grader/api.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import { asSentence } from '../player/format.ts';
+  import LogButton from '../workbench/LogButton.svelte';
+  import type { LogSource } from '../workbench/runLog.ts';
   import { placeOf, spokenPlace, spokenSentences } from '../workbench/spokenVerdict.ts';
   import { type Blame, blamedCode } from './blame.ts';
   import { checkMessages } from './checkMessages.ts';
@@ -36,6 +38,7 @@
     onsource: (file: string, line: number) => void;
     /** Shows the failed run in the cluster pane. Undefined if there is no run to show. */
     onwatch: (() => void) | undefined;
+    log: LogSource;
   }
   let {
     lang,
@@ -50,6 +53,7 @@
     ongo,
     onsource,
     onwatch,
+    log,
   }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
@@ -134,14 +138,17 @@
   {:else if !exercise && !searching && !blamed.provisional}
     <p class="rule">{currentNumber === 0 ? t.unsureInExam : t.unsure}</p>
   {/if}
-  <p class="links">
+  <div class="links last">
     {#each blamedExercises.filter((s) => s.number !== currentNumber && !suspects.includes(s)) as s (s.name)}
       <a href="#{s.name}">{t.openStep(s.number, s.title)}</a>
     {/each}
     {#if onwatch}
       <button type="button" class="link" onclick={onwatch}>{t.watch}</button>
     {/if}
-  </p>
+    {#if !unwritten}
+      <LogButton {lang} source={log} looksLikeLink />
+    {/if}
+  </div>
 </div>
 
 <style>
@@ -156,6 +163,9 @@
     display: flex;
     flex-wrap: wrap;
     gap: 0.3rem 1rem;
+  }
+  .last {
+    margin-block: 0.3rem 0.5rem;
   }
   .suspects {
     gap: 0.3rem;

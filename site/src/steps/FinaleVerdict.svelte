@@ -3,6 +3,7 @@
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import { asSentence } from '../player/format.ts';
+  import LogButton from '../workbench/LogButton.svelte';
   import { spokenSentences } from '../workbench/spokenVerdict.ts';
   import type { FinaleText } from './exercises.ts';
   import type { FinaleTests } from './finaleTests.svelte.ts';
@@ -38,7 +39,12 @@
       {#if reason}
         <p>{tests.verdict?.status === 'noBuild' ? reason : asSentence(reason)}</p>
       {/if}
-      <p><button type="button" class="btn" onclick={oncheck}>{t.findMistake}</button></p>
+      <div class="onward">
+        <button type="button" class="btn" onclick={oncheck}>{t.findMistake}</button>
+        {#if tests.log}
+          <LogButton {lang} source={tests.log} looksLikeLink />
+        {/if}
+      </div>
     </div>
   {:else if tests.state === 'passed'}
     {#if isNews}
@@ -58,6 +64,13 @@
 </div>
 
 <style>
+  .onward {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.3rem 1rem;
+    align-items: center;
+    margin-block-start: 0.3rem;
+  }
   .note {
     display: flex;
     gap: 0.6rem;

@@ -9,7 +9,9 @@
   import CodeQuote from '../player/CodeQuote.svelte';
   import FailureView from '../player/FailureView.svelte';
   import { asSentence } from '../player/format.ts';
+  import LogButton from '../workbench/LogButton.svelte';
   import { placeOf, spokenPlace, spokenSentences } from '../workbench/spokenVerdict.ts';
+  import { logOfFailedRun } from './blame.ts';
   import type { RewriteFailure } from './examState.svelte.ts';
   import { exerciseMessages } from './messages.ts';
 
@@ -80,9 +82,12 @@
       <FailureView {lang} failure={brief.details} {searching} {ongo} />
     </details>
   {/if}
-  {#if brief.canRepeat}
-    <button type="button" class="link small" onclick={onwatch}>{t.watch}</button>
-  {/if}
+  <div class="links small">
+    {#if brief.canRepeat}
+      <button type="button" class="link" onclick={onwatch}>{t.watch}</button>
+    {/if}
+    <LogButton {lang} source={logOfFailedRun(lang, failed.verdict, failed)} looksLikeLink />
+  </div>
 </div>
 
 <style>
@@ -92,6 +97,11 @@
   }
   .small {
     font-size: var(--s1);
+  }
+  .links {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 1rem;
   }
   button,
   summary {

@@ -44,6 +44,8 @@ export interface LateFailure {
   exercise: Exercise;
   files: Files;
   blamed: Blame;
+  /** The grading whose runs `blamed` refers to. */
+  verdict: Verdict;
 }
 
 type Pool = Pick<WorkerPool, 'gradeInBackground'>;

@@ -5,7 +5,9 @@
 // The exercise page sends two requests: one right after the failed check, and one when the failure's cause is known.
 // Each request includes the exercises, so that the grader's WebAssembly module doesn't have to contain the exercises
 // and their solutions.
+import type { Lang } from '../base/lang.ts';
 import type { BlameAnswer, BlameQuestion, Failure, Files, Quote } from '../grader/api.ts';
+import { type LogSource, logOfRun } from '../workbench/runLog.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
 
@@ -22,6 +24,8 @@ export interface FailedRun {
 export interface Blame {
   /** The failure whose message is shown to the learner. */
   failure: Failure;
+  /** The run with that failure. */
+  run: FailedRun;
   /**
    * The first failed run of a test that uses a whole cluster. Unlike a unit test, this run can be replayed, and the
    * grader can search it for the failure's cause.
@@ -59,6 +63,12 @@ export const failedRuns = ({ runs, outcomes }: Verdict): FailedRun[] =>
       : [],
   );
 
+/** Returns the whole log of one of a verdict's failed runs, with the learner's prints. */
+export function logOfFailedRun(lang: Lang, verdict: Verdict, { test, index, failure }: FailedRun): LogSource {
+  const run = { name: test, index, outcome: verdict.outcomes[index]! };
+  return logOfRun(verdict, run, { lang, shownFailure: Promise.resolve(failure) });
+}
+
 /** Drops a failure's events and hints, which are long and don't help to identify the exercise. */
 const trimFailure = ({ message, code, cause }: Failure) => ({ message, code, cause });
 
@@ -76,9 +86,10 @@ export function toBlameQuestion({ failed, explained, ...rest }: FailedCheck): Bl
 export function fromBlameAnswer({ steps, failed, explained }: FailedCheck, answer: BlameAnswer): Blame {
   const { kind, lines, shared } = answer;
   const exercise = steps[answer.step - 1];
-  const failure = answer.byCause ? explained! : failed[answer.shown]!.failure;
+  const run = answer.byCause ? { ...failed[answer.cluster]!, failure: explained! } : failed[answer.shown]!;
   return {
-    failure,
+    failure: run.failure,
+    run,
     cluster: failed[answer.cluster],
     kind,
     lines,

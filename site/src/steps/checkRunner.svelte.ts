@@ -175,7 +175,7 @@ export class CheckRunner {
     }
     if (ownTestsPassed && verdict.result.status !== 'passed') {
       const blamed = await this.blame(this.failedCheck(checked, verdict));
-      this.page.background.reportLateFailure({ exercise, files, blamed }, this.page.drafts.whole);
+      this.page.background.reportLateFailure({ exercise, files, blamed, verdict }, this.page.drafts.whole);
     }
     await this.conclude(checked, verdict);
   }

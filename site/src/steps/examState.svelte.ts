@@ -24,6 +24,8 @@ import { findMethod, isRaftFile, lineAt } from './source.ts';
 
 /** The first failed run of a rewrite's check. */
 export interface RewriteFailure extends FailedRun, Required<Subject> {
+  /** The grading that the run belongs to. */
+  verdict: Verdict;
   brief: ExamBrief;
   /** The exam's methods that were still empty. */
   unwritten: string[];
@@ -191,7 +193,7 @@ export class ExamState {
     const brief = await this.summarize(run, run.failure, verdict);
     if (this.page.drafts.copy !== copy) return;
 
-    const preliminary = { ...run, ...subject, brief, unwritten, searching: unwritten.length === 0 };
+    const preliminary = { ...run, ...subject, verdict, brief, unwritten, searching: unwritten.length === 0 };
     this.failed = preliminary;
     this.page.workbench.showResult();
     if (!preliminary.searching) return;

@@ -4,10 +4,11 @@
 
 import type { Lang } from '../base/lang.ts';
 import { type Files, GraderError } from '../grader/api.ts';
+import type { LogSource } from '../workbench/runLog.ts';
 import { type Subject, standingOf } from '../workbench/subject.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { selectExamTests } from './backgroundTests.svelte.ts';
-import { failedRuns } from './blame.ts';
+import { failedRuns, logOfFailedRun } from './blame.ts';
 import type { CheckedPage } from './checkedPage.ts';
 import { type FinaleVerdict, readFinaleVerdict, writeFinaleVerdict } from './finaleVerdicts.ts';
 
@@ -18,6 +19,8 @@ export class FinaleTests {
   progress = $state(0);
   /** This page's last verdict. The storage may have refused it. */
   private last = $state.raw<{ subject: Subject; verdict: FinaleVerdict }>();
+  /** The tests that this page ran last, with their code. */
+  private graded: { files: Files; verdict: Verdict } | undefined;
 
   /** Whether the tests ended without a verdict, for example because a worker crashed. Each visit tries again. */
   hasError = $state(false);
@@ -45,6 +48,21 @@ export class FinaleTests {
     return this.hasError || lacksCompiler ? 'error' : 'running';
   });
 
+  /** The log of the failed run, once the page can repeat that run. */
+  readonly log = $derived.by((): LogSource | undefined => {
+    const { drafts, workbench } = this.page;
+    if (this.verdict?.status !== 'failed' || !workbench.downloads.compilerReady) return undefined;
+
+    const { files } = drafts;
+    const read = async (verbose: boolean, signal: AbortSignal): Promise<string> => {
+      // The verdict of an earlier visit was stored without its program, so the tests have to run again.
+      const verdict = this.graded?.files === files ? this.graded.verdict : await this.grade(files, signal);
+      this.graded = { files, verdict };
+      return logOfFailedRun(this.lang, verdict, failedRuns(verdict)[0]!).read(verbose, signal);
+    };
+    return { name: 'finale', opensAtEnd: true, hasVerbose: true, read };
+  });
+
   /** Stores the verdict of all exams' tests on some code. */
   record(files: Files, verdict: FinaleVerdict): void {
     this.last = { subject: subjectOf(files), verdict };
@@ -67,6 +85,7 @@ export class FinaleTests {
       const verdict = await this.grade(files, signal);
       if (signal.aborted) return;
 
+      this.graded = { files, verdict };
       const passed = verdict.result.status === 'passed';
       if (passed) this.page.savePass(item, files);
       this.record(files, {

@@ -29,6 +29,9 @@
 {/if}
 
 <style>
+  .link {
+    min-block-size: 24px;
+  }
   .content {
     padding: 0.5rem;
   }

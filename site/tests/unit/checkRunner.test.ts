@@ -161,7 +161,10 @@ test('a late failure stays while the learner goes on, and goes with any change o
     const solved = solvedFolder(exerciseSet, number - 1);
     const files = edited(solved, file, new RegExp(`// STEP ${number}:.*\n`), '$&mine()\n');
     const { background } = fakePage();
-    background.reportLateFailure({ exercise, files, blamed: {} as never }, files);
+    background.reportLateFailure(
+      { exercise, files, blamed: {} as never, verdict: verdictOf('failed') },
+      files,
+    );
 
     const opened = padEmptyGaps(steps, addCodeUpTo(exerciseSet, files, number + 1));
     const goneOn = edited(opened, following.file, new RegExp(`// STEP ${number + 1}:.*\n`), '$&more()\n');
