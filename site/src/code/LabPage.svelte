@@ -10,7 +10,7 @@
   // - LabVerdict shows the test results, using TestList and TestFailure.
   // - handoutLoader.ts reads the handouts and skeletons when the site is built.
   // - SharedRunPage is a separate page. It replays a failed run that was shared with ShareRunButton.
-  import { onMount } from 'svelte';
+  import { onMount, untrack } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import { announce } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
@@ -180,6 +180,14 @@
   let seed = $state(1);
   /** The number of seeds per test, or 0 for the lab's default. */
   let seeds = $state(0);
+
+  /** Whether the results are hidden, because the learner has chosen other tests. */
+  const hidesResults = $derived(workbench.standing === 'unrelated');
+  /** The cluster in which the results show their selected run. That run disappears and returns with the results. */
+  const controllerForTests = $derived(clusterHidden || hidesResults ? undefined : controller);
+  $effect(() => {
+    if (hidesResults) untrack(() => void controller?.leaveTest());
+  });
 
   // Record the passed parts in the learner's progress, so that the home page shows their check marks.
   $effect(() => {
@@ -691,12 +699,12 @@
         {/if}
       {/snippet}
       <!-- The results stay mounted, so that a return to their tests repeats no analysis and no announcement. -->
-      <div class="grading" hidden={workbench.standing === 'unrelated'} bind:this={result}>
+      <div class="grading" hidden={hidesResults} bind:this={result}>
         <LabVerdict
           {m}
           {lang}
           {grading}
-          controller={clusterHidden ? undefined : controller}
+          controller={controllerForTests}
           onmoment={(record) => {
             layout.showPane('cluster');
             liveCluster.goToRecord(record);
