@@ -17,6 +17,7 @@ import {
   type LiveUpdate,
 } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
+import { CancelledError } from '../grader/workerClient.ts';
 import { Kind, newRecord, RecordDecoder } from '../player/trace.ts';
 import { ProgramModel, type ProgramRecord } from './model.ts';
 
@@ -93,8 +94,15 @@ export class ProgramEngine implements Engine {
     return { line, update };
   }
 
-  advance(t: number, budget = CALL_BUDGET_MS): Promise<ClusterUpdate> {
-    return this.call({ op: 'advance', until: Math.ceil(t), budget });
+  async advance(t: number, budget = CALL_BUDGET_MS): Promise<ClusterUpdate> {
+    try {
+      return await this.call({ op: 'advance', until: Math.ceil(t), budget });
+    } catch (e) {
+      if (!(e instanceof CancelledError)) throw e;
+      // The page has removed a player in the middle of its playback, and ended the web worker. The run ends here.
+      this.close();
+      return this.emptyUpdate();
+    }
   }
 
   /** Moves the standby run to time t, the playhead, so that an action there needs no replay of the scenario. */
@@ -140,10 +148,13 @@ export class ProgramEngine implements Engine {
     return call.finally(() => setTimeout(() => this.priorityCalls--, STANDBY_PAUSE_MS));
   }
 
+  private emptyUpdate(): ClusterUpdate & { line: string } {
+    return { records: [], now: this.now, flights: new Float64Array(0), line: '' };
+  }
+
   /** Calls an operation that returns records, and attaches the server steps and decoded payloads to those records. */
   private async call(call: object): Promise<ClusterUpdate & { line: string }> {
-    const flights = new Float64Array(0);
-    if (this.closed) return { records: [], now: this.now, flights, line: '' };
+    if (this.closed) return this.emptyUpdate();
 
     const answer = await this.worker
       .callObject<{ footage: string; decoded: string; records: Uint8Array; line: string }>(
@@ -179,6 +190,6 @@ export class ProgramEngine implements Engine {
 
     this.ended = update.ended;
     this.now = update.now;
-    return { records, now: update.now, flights, line: answer.line };
+    return { ...this.emptyUpdate(), records, line: answer.line };
   }
 }
