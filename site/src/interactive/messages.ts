@@ -1,4 +1,4 @@
-// The user interface texts of the playground and of InteractivePlayer's menus. The functions at the end turn an
+// The texts of InteractivePlayer and its menus, and those about starting a cluster. The functions at the end turn an
 // action, which is a line such as "propose S0 1 x", into readable text.
 
 import type { Lang } from '../base/lang.ts';
@@ -6,8 +6,6 @@ import { SETTING_MESSAGES, settingText } from '../player/settingMessages.ts';
 
 const en = {
   loading: 'Starting the cluster…',
-  opening:
-    'The cluster is starting. Crash its servers, cut their links, go back in time, and share what you found.',
   noWasm:
     'This browser does not run WebAssembly, or it is switched off. You can read the text, but the cluster cannot run.',
   failed: (why: string) =>
@@ -131,33 +129,6 @@ const en = {
   properties: 'Monitored properties',
   holds: 'holds',
   broke: (ms: string) => `broke at ${ms} ms`,
-  scenario: 'Scenario',
-  free: 'Free play',
-  runIsBack: 'Your earlier run is back.',
-  laterRunIsBack: 'Your later run is back.',
-  tryMouse: 'Click a server, or draw a line between servers.',
-  tryTouch: 'Tap a server to crash it or cut it off.',
-  newCluster: 'New cluster',
-  close: 'Close',
-  servers: 'Servers',
-  clients: 'Clients',
-  seed: 'Seed',
-  share: 'Copy link',
-  shared: 'The link is in the clipboard and in the address bar.',
-  sharedBar: 'The link is in the address bar.',
-  sharedShort: (copied: boolean, until: Date) =>
-    `The short link is ${copied ? 'in the clipboard and ' : ''}here. It is valid until ${until.toLocaleDateString('en', { dateStyle: 'long' })}. The link in the address bar never expires.`,
-  fromLink: 'This run came from a link and replays exactly.',
-  differs:
-    'This link was made by another version of raftlab: the run may differ from the one that was shared.',
-  differsHash:
-    'This run differs from the one that was shared: the link was made by another version, or it was changed.',
-  brokenLink: 'This link is damaged or incomplete. Here is a new cluster instead; ask for the link again.',
-  goneLink:
-    'This short link has expired, so here is a new cluster. Ask for the long link, which never expires.',
-  offlineLink: 'This short link could not be loaded, so here is a new cluster. Reload the page to try again.',
-  newerLink:
-    'This link was made by a newer version of raftlab, so here is a new cluster. Reload the page to update.',
   tools: 'More about this cluster',
   more: 'More actions',
   history: 'Your actions',
@@ -168,7 +139,6 @@ export type InteractiveMessages = typeof en;
 
 const zh: InteractiveMessages = {
   loading: '正在启动集群……',
-  opening: '集群正在启动。你可以让服务器崩溃、断开链路、回到过去，并分享你的发现。',
   noWasm: '这个浏览器不支持 WebAssembly，或者已被关闭。文字可以阅读，但无法显示运行中的集群。',
   failed: (why) => `集群无法启动（${why}）。请检查网络连接，然后重新加载页面。`,
   panicked: 'raftlab 自身出错，模拟已停止。此前的运行记录仍然保留。',
@@ -280,29 +250,6 @@ const zh: InteractiveMessages = {
   properties: '正在监视的性质',
   holds: '成立',
   broke: (ms) => `在 ${ms} 毫秒被破坏`,
-  scenario: '场景',
-  free: '自由操作',
-  runIsBack: '已回到之前的运行。',
-  laterRunIsBack: '已回到之后的运行。',
-  tryMouse: '点击一台服务器，或在服务器之间画一条线。',
-  tryTouch: '点一台服务器，让它崩溃或把它隔离。',
-  newCluster: '新集群',
-  close: '关闭',
-  servers: '服务器',
-  clients: '客户端',
-  seed: '种子',
-  share: '复制链接',
-  shared: '链接已在剪贴板和地址栏中。',
-  sharedBar: '链接已在地址栏中。',
-  sharedShort: (copied: boolean, until: Date) =>
-    `短链接${copied ? '已在剪贴板中，也' : ''}在这里，有效期至 ${until.toLocaleDateString('zh-CN', { dateStyle: 'long' })}；地址栏中的链接长期有效。`,
-  fromLink: '这次运行来自链接，并且完全重现。',
-  differs: '这个链接由另一个版本的 raftlab 生成：运行可能与分享时不同。',
-  differsHash: '这次运行与分享时不同：链接由另一个版本生成，或者被改动过。',
-  brokenLink: '这个链接已损坏或不完整。这里先给你一个新集群；请重新索取链接。',
-  goneLink: '这个短链接已过期。这里先给你一个新集群；请索取长期有效的长链接。',
-  offlineLink: '无法加载这个短链接。这里先给你一个新集群；请重新加载页面再试。',
-  newerLink: '这个链接由更新版本的 raftlab 生成。请重新加载页面以获得最新版本；这里先给你一个新集群。',
   tools: '更多集群操作',
   more: '更多操作',
   history: '做过的操作',

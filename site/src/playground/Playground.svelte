@@ -1,7 +1,7 @@
 <script lang="ts">
   // The playground (/playground/), where a visitor experiments freely with a simulated Raft cluster. This component
   // creates the cluster, and opens and creates share links. InteractivePlayer draws the cluster and provides the
-  // controls, using the other components in this folder.
+  // controls.
   //
   // A run is stored as a script: the cluster's configuration and the timed actions, which replay deterministically. On
   // load, the playground opens the share link in the URL, or else the run that this tab saved (savedRun.ts), or else
@@ -18,6 +18,7 @@
   import { fetchRun, parseRun, SCRIPT_TYPE, serializeRun, shortId, uploadRun } from '../cluster/short.ts';
   import InteractivePlayer from '../interactive/InteractivePlayer.svelte';
   import { interactiveMessages } from '../interactive/messages.ts';
+  import { playgroundMessages } from './messages.ts';
   import { loadRun, type SavedRun, saveRun } from './savedRun.ts';
   import {
     emptyClusterScript,
@@ -32,7 +33,7 @@
     scenarios: PresetScenario[];
   }
   let { lang, scenarios }: Props = $props();
-  const m = $derived(interactiveMessages(lang));
+  const m = $derived(playgroundMessages(lang));
   /** Playback of a preset scenario starts this long before the scenario's first action. */
   const LEAD_IN_NS = 3e8;
   /** A saved run ends at most this long after its last action, because replaying hours of heartbeats is slow. */
@@ -92,7 +93,8 @@
       return true;
     } catch (e) {
       downloadFailed = e instanceof LoadError;
-      errorText = e instanceof NoWasmError ? m.noWasm : m.failed(e instanceof Error ? e.message : String(e));
+      const { noWasm, failed } = interactiveMessages(lang);
+      errorText = e instanceof NoWasmError ? noWasm : failed(e instanceof Error ? e.message : String(e));
       return false;
     }
   }
