@@ -326,6 +326,8 @@ func testOtherLines(t *testing.T, program string) {
 		{"help", `(?s)status.*cut 1.*heal.*@1.*kill 1.*restart 1`},
 		{"cut", "Add the number of a server"},
 		{"cut 0 3", `There is no server "3"`},
+		{"@1", `Add the line to send, as in "@1 LINE"`},
+		{"@S1 ", `Add the line to send, as in "@S1 LINE"`},
 		{"@3 hello", `There is no server "@3"`},
 		{strings.Repeat("long ", 1<<20), "longer than 64 KiB"},
 	} {

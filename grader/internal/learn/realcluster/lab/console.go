@@ -26,7 +26,7 @@ const consoleHelp = `
 
 const outcomeUnknown = "S%d no longer leads, so %q may or may not be committed.\n"
 
-var lineForOneServer = regexp.MustCompile(`^@[Ss]?\d+\s`)
+var lineForOneServer = regexp.MustCompile(`^@[Ss]?\d+(\s|$)`)
 
 // runConsole returns at the end of the input. If this process is a single server, servers is nil.
 func runConsole(c cluster, servers processes) {
@@ -66,6 +66,8 @@ func runConsole(c cluster, servers processes) {
 			servers.kill(c.parseServers(words[1:])...)
 		case words[0] == "restart":
 			servers.restart(c.parseServers(words[1:])...)
+		case lineForOneServer.MatchString(line) && len(words) == 1:
+			fmt.Printf("Add the line to send, as in \"%s LINE\".\n", line)
 		case lineForOneServer.MatchString(line):
 			for _, me := range c.parseServers(words[:1]) {
 				go runAt(c, me, strings.TrimSpace(line[len(words[0]):]))
