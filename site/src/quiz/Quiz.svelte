@@ -140,7 +140,7 @@
               <td>
                 {@html renderInlineMarkdown(q.prompt[lang])}
                 <br><strong>{@html renderInlineMarkdown(answer.text[lang])}</strong>
-                {@html renderInlineMarkdown(answer.why[lang])}
+                <br>{@html renderInlineMarkdown(answer.why[lang])}
                 <a href={q.href}>{m.lesson(Number(q.lesson.slice(0, 2)))}</a>
               </td>
               {#each [quiz.before, quiz.after] as s (s)}

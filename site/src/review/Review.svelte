@@ -14,6 +14,7 @@
   import type { Card } from './deck.ts';
   import { reviewMessages } from './messages.ts';
   import { dueCards, nextReviewState } from './schedule.ts';
+  import { watchToday } from './today.ts';
 
   let { lang, cards }: { lang: Lang; cards: Record<string, Card> } = $props();
 
@@ -28,7 +29,8 @@
   let results = $state<boolean[]>([]);
   const id = $derived(queue?.[position]);
 
-  const dueNow = (): string[] => dueCards(storedProgress.progressData, Object.keys(cards), today());
+  let day = $state(today());
+  const dueNow = (): string[] => dueCards(storedProgress.progressData, Object.keys(cards), day);
   const stillDue = $derived(queue ? dueNow() : []);
 
   function startRound(): void {
@@ -41,6 +43,12 @@
     const stopWatching = storedProgress.watchProgress();
     startRound();
     return stopWatching;
+  });
+  onMount(() => watchToday((newDay) => (day = newDay)));
+
+  // While the page says that there is nothing to review, a new day or another tab can make questions due.
+  $effect(() => {
+    if (queue?.length === 0 && stillDue.length > 0) startRound();
   });
 
   /** The heading of the question, or the result of the round. */

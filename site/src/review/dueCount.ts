@@ -2,6 +2,7 @@
 import { href } from '../base/i18n.ts';
 import { ProgressStore, today } from '../progress/progress.ts';
 import { dueCards } from './schedule.ts';
+import { watchToday } from './today.ts';
 
 /** Fetches the IDs of all questions that can be reviewed. Returns an empty list if the request fails. */
 async function loadCardIds(): Promise<string[]> {
@@ -12,7 +13,7 @@ async function loadCardIds(): Promise<string[]> {
   }
 }
 
-/** Passes the number of due questions to `report`, now and whenever another page may have changed the progress. */
+/** Passes the number of due questions to `report`, now, on each new day, and after another page's progress. */
 export function watchDueCount(report: (count: number) => void): void {
   const store = new ProgressStore(() => localStorage);
   let cardIds: string[] = [];
@@ -25,6 +26,7 @@ export function watchDueCount(report: (count: number) => void): void {
   };
 
   void update();
+  watchToday(() => void update());
   addEventListener('pageshow', (e) => {
     if (e.persisted) void update();
   });

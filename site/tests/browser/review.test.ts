@@ -35,6 +35,25 @@ test('solved questions are due for review, and an answer postpones them', async 
   await page.close();
 });
 
+test('a tab that stays open overnight asks the questions of the new day', async (t) => {
+  // The clock belongs to the whole profile.
+  const own = await openSite({ serviceWorkers: 'block', timezoneId: 'UTC' });
+  t.after(() => own.close());
+  await own.context.clock.install({ time: '2027-03-01T22:00:00Z' });
+  const { page, errors } = await openEmpty(own);
+  const id = '03-majority/why-odd';
+  await page.evaluate(
+    (p) => localStorage.setItem('raftlab-progress', p),
+    encodeProgress({ ...emptyProgress(), done: new Set([id]), answered: { [id]: ['2027-03-01', 0] } }),
+  );
+
+  await page.goto(`${own.url}review/`);
+  await page.getByText('There is nothing to review today.').waitFor();
+  await own.context.clock.fastForward('09:00:00');
+  await page.waitForSelector('[data-question=why-odd]');
+  assert.deepEqual(errors, []);
+});
+
 test('a learner takes the quiz twice, and the file with the progress has both results', async () => {
   const quiz = JSON.parse(
     readFileSync(new URL('../../../labs/lessons/quiz/questions.json', import.meta.url), 'utf8'),
@@ -57,6 +76,9 @@ test('a learner takes the quiz twice, and the file with the progress has both re
   await page.reload();
   await page.getByRole('button', { name: 'Finish' }).click();
   await page.getByText('Before: 0 of 12. After: 12 of 12.').waitFor();
+
+  const { text, why } = quiz[0]!.choices.find((c) => c.correct)!;
+  assert.ok((await page.locator('td').first().innerText()).includes(`${text.en}\n${why.en}`));
 
   const kept = decodeProgress((await page.evaluate(() => localStorage.getItem('raftlab-progress-3')))!);
   assert.equal(kept.quiz.after!.right.length, 12);
