@@ -41,6 +41,8 @@
     suggestedAction: string;
     /** Actions that get their own button, such as "propose * 1 a". A * stands for the selected server. */
     quickActions: readonly string[];
+    /** Whether a server's menu begins with a field for any command. Otherwise, the "⋯" button reveals that field. */
+    showsProposalField: boolean;
     /** Whether a server's menu is reduced to crashing and restarting. */
     minimalControls: boolean;
     /** Whether the actions behind the "⋯" button are visible. */
@@ -59,14 +61,26 @@
     selectedMessage,
     suggestedAction,
     quickActions,
+    showsProposalField,
     minimalControls,
     expanded = $bindable(),
     act,
     refuse,
   }: Props = $props();
 
+  const commandOf = (line: string): string => line.split(' ').slice(3).join(' ');
+  const proposedCommands = $derived.by(() => {
+    // session.actions is not reactive, so depend on the cluster's state, which changes with every action.
+    void cluster;
+    return new Set(
+      session.actions.flatMap((a) => (a.line.startsWith('propose ') ? [commandOf(a.line)] : [])),
+    );
+  });
+  /** A command that wasn't proposed yet, so that two leaders' entries look different. */
+  const unusedCommand = $derived([...'xyzuvw'].find((c) => !proposedCommands.has(c)) ?? 'x');
+
   // The values of the menu's input fields. An empty number field is null.
-  let command = $state('x');
+  let command = $derived(unusedCommand);
   let commandCount = $state<number | null>(1);
   let delayMs = $state<number | null>(50);
   let key = $state('x');
@@ -96,13 +110,14 @@
     // Offer only one "propose" action at a time. Choose the first command that the user has not proposed yet. If all
     // commands were proposed, choose the last command.
     const proposals = lines.filter((line) => line.startsWith('propose '));
-    const commandOf = (line: string): string => line.split(' ').slice(3).join(' ');
-    const proposedCommands = new Set(
-      session.actions.map((a) => (a.line.startsWith('propose ') ? commandOf(a.line) : '')),
-    );
     const nextProposal = proposals.find((line) => !proposedCommands.has(commandOf(line))) ?? proposals.at(-1);
     return lines.filter((line) => line === nextProposal || !proposals.includes(line));
   });
+
+  const quickProposal = $derived(availableActions.find((line) => line.startsWith('propose ')));
+  const takesProposals = $derived(
+    node?.up && (kind === 'raft' || (kind === 'program' && model.clients === 0)),
+  );
 
   const isCut = (from: number, to: number): boolean => cluster.cut[from * model.nodes + to] === 1;
   const otherNodes = $derived([...cluster.nodes.keys()].filter((i) => i !== selected));
@@ -216,8 +231,39 @@
   {/if}
 {/snippet}
 
+<!-- A form, so that Enter in a field proposes. It is `novalidate`, because `refuse` explains an invalid field. -->
+{#snippet proposalForm()}
+  {const count = $derived(expanded ? commandCount : 1)}
+  {const refusal = $derived(findProposalRefusal(command, count))}
+  <form
+    class="group"
+    novalidate
+    onsubmit={(e) => {
+      e.preventDefault();
+      if (refusal) refuse(refusal);
+      else void act(`propose ${selectedName} ${count} ${command}`);
+    }}
+  >
+    <button type="submit" aria-disabled={refusal && true}>{m.propose}</button>
+    <input
+      class="short"
+      aria-label={m.value}
+      bind:value={command}
+      maxlength="40"
+      autocapitalize="off"
+      autocomplete="off"
+    >
+    {#if expanded}
+      <label>
+        × <input class="short" type="number" min="1" max={MAX_COMMANDS} bind:value={commandCount}>
+        <span class="sr-only">{m.times}</span>
+      </label>
+    {/if}
+  </form>
+{/snippet}
+
 {#snippet quickButtons()}
-  {#each availableActions as line (line)}
+  {#each availableActions.filter((line) => line !== quickProposal) as line (line)}
     {@render actionButton(actionButtonText(m, line), line)}
   {/each}
 {/snippet}
@@ -297,6 +343,11 @@
   {:else if minimalControls}
     {@render crashOrRestartButton()}
   {:else}
+    {#if takesProposals && showsProposalField}
+      {@render proposalForm()}
+    {:else if quickProposal}
+      {@render actionButton(actionButtonText(m, quickProposal), quickProposal)}
+    {/if}
     {@render crashOrRestartButton()}
     {#if reachesServer || hearsServer}
       <button type="button" onclick={() => act(isolationLines(selectedName))}>{m.isolate}</button>
@@ -309,29 +360,11 @@
     {@render quickButtons()}
     {@render expandButton()}
     {#if expanded}
-      {const plainRaft = $derived(kind === 'raft' || (kind === 'program' && model.clients === 0))}
-      {#if plainRaft && node?.up}
-        {#if kind === 'raft' && !availableActions.includes(`timeOut ${selectedName}`)}
-          {@render actionButton(m.timeOut, `timeOut ${selectedName}`)}
-        {/if}
-        <span class="group">
-          {@render actionButton(
-            m.propose,
-            `propose ${selectedName} ${commandCount} ${command}`,
-            findProposalRefusal(command, commandCount),
-          )}
-          <label
-            ><span class="sr-only">{m.value}</span><input
-              class="short"
-              bind:value={command}
-              maxlength="40"
-            ></label
-          >
-          <label>
-            × <input class="short" type="number" min="1" max={MAX_COMMANDS} bind:value={commandCount}>
-            <span class="sr-only">{m.times}</span>
-          </label>
-        </span>
+      {#if kind === 'raft' && node?.up && !availableActions.includes(`timeOut ${selectedName}`)}
+        {@render actionButton(m.timeOut, `timeOut ${selectedName}`)}
+      {/if}
+      {#if takesProposals && !showsProposalField}
+        {@render proposalForm()}
       {/if}
       {@render actionButton(
         m.muffle,
@@ -367,17 +400,18 @@
     gap: 4px;
     align-items: center;
   }
-  /*
-   * On a phone, a long menu scrolls, so that it fits above or below its server. The height leaves the last row partly
-   * visible, as a hint that there is more.
-   */
+  /* A long menu scrolls, so that it fits below the servers. The cluster view sets --menu-height. */
+  .actions {
+    box-sizing: border-box;
+    max-block-size: var(--menu-height);
+    margin: -5px;
+    padding: 5px;
+    overflow-y: auto;
+  }
+  /* On a phone, this height leaves the third row partly visible, as a hint that there is more. */
   @container (max-width: 30rem) {
     .actions {
-      box-sizing: border-box;
-      max-block-size: 7rem;
-      margin: -5px;
-      padding: 5px;
-      overflow-y: auto;
+      max-block-size: min(7rem, var(--menu-height, 7rem));
     }
   }
   .hint {
@@ -398,6 +432,7 @@
     border-radius: 8px;
   }
   .short {
+    box-sizing: border-box;
     inline-size: 3.6rem;
   }
 </style>

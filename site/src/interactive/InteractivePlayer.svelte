@@ -31,6 +31,7 @@
     | 'taskRuns'
     | 'speaksEvents'
     | 'panel'
+    | 'hint'
     | 'view'
     | 'onpick'
     | 'until'
@@ -67,6 +68,8 @@
     suggestedAction?: string;
     /** Actions that get their own button, such as "propose * 1 a". A * stands for the selected server. */
     quickActions?: readonly string[];
+    /** Whether a server's menu begins with a field for any command. Otherwise, the "⋯" button reveals that field. */
+    showsProposalField?: boolean;
     /** Extra content for the start of the toolbar. */
     leadingTools?: Snippet | undefined;
     /** Extra content for the top of the cluster menu. */
@@ -90,6 +93,7 @@
     onredorun,
     suggestedAction = '',
     quickActions = [],
+    showsProposalField = false,
     leadingTools,
     menuItems,
     onplayhead,
@@ -327,6 +331,7 @@
     {selectedMessage}
     suggestedAction={selected === target && selectedMessage === 0 ? resolvedSuggestion : ''}
     {quickActions}
+    {showsProposalField}
     {minimalControls}
     bind:expanded={menuExpanded}
     {act}

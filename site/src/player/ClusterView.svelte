@@ -14,7 +14,7 @@
   import { operationCard } from './failureLabels.ts';
   import type { Point } from './geometry.ts';
   import { groupName, groupNumber } from './groups.ts';
-  import { COMPACT_WIDTH, messagePath, positionPopover } from './layout.ts';
+  import { COMPACT_WIDTH, heightBelowServers, messagePath, positionPopover } from './layout.ts';
   import MessageArrow from './MessageArrow.svelte';
   import MessageIcon from './MessageIcon.svelte';
   import type { PlayerMessages } from './messages.ts';
@@ -330,6 +330,18 @@
     const f = cluster.flights.get(selectedMessage);
     return f ? locateMessage(f).at : layout.positions[selected];
   });
+  /** The height of a row of buttons and a part of the next, which shows that the menu scrolls, in px. */
+  const MIN_MENU_HEIGHT = 64;
+  const MENU_BORDERS = 2;
+  /**
+   * The height at which the menu begins to scroll, so that it needn't cover a server. A lesson has no such limit,
+   * because it may arrange its servers down to the bottom of the view.
+   */
+  const menuHeight = $derived.by(() => {
+    if (stage) return undefined;
+    const free = Math.floor(heightBelowServers(layout, servers) * layout.zoom) - MENU_BORDERS;
+    return `${Math.max(MIN_MENU_HEIGHT, free)}px`;
+  });
   /** The centre of the action menu, or null if nothing is selected. */
   const popoverPosition = $derived.by(() => {
     if (!anchor) return null;
@@ -483,6 +495,7 @@
           class="pop floating"
           style:left="{popoverPosition.x}px"
           style:top="{popoverPosition.y}px"
+          style:--menu-height={menuHeight}
           bind:borderBoxSize={popoverSize}
         >
           {@render actions()}
@@ -589,7 +602,7 @@
   .pop {
     z-index: 2;
     inline-size: max-content;
-    max-inline-size: min(24rem, 96%);
+    max-inline-size: min(32rem, 96%);
     transform: translate(-50%, -50%);
     padding: 5px;
   }

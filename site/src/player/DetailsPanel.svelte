@@ -36,6 +36,8 @@
      * report their logs.
      */
     panel?: { label: string; body: Snippet<[ClusterState, number]> } | undefined;
+    /** The page's advice on what to do next. It stands above the tabs. */
+    hint?: Snippet | undefined;
     /** Moves the player to just after the record with the given number. */
     ongo: (record: number) => void;
     /** Moves the player to time t, in ns. */
@@ -55,6 +57,7 @@
     follow = $bindable(),
     followTerm = $bindable(),
     panel,
+    hint,
     ongo,
     onseek,
     onjumpviolating,
@@ -113,6 +116,7 @@
 </script>
 
 <div class="side" bind:this={root}>
+  {@render hint?.()}
   <div class="tabs" role="tablist" aria-label={m.player}>
     {#each tabs as [id, label] (id)}
       <button

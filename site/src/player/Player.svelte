@@ -106,6 +106,8 @@
      * report their logs. The snippet `body` receives the cluster's state and the number of records played.
      */
     panel?: { label: string; body: Snippet<[ClusterState, number]> } | undefined;
+    /** Advice on what to do next. It stands in the details panel, so that the cluster stays in place when it appears. */
+    hint?: Snippet | undefined;
     /** The open tab of the details panel. */
     view?: PanelTab;
     /** Whether the player takes the height of its container instead of its default height. */
@@ -138,6 +140,7 @@
     customCaption,
     speaksEvents,
     panel,
+    hint,
     view = $bindable('logs'),
     fill = false,
     details = true,
@@ -649,6 +652,7 @@
           bind:follow
           bind:followTerm
           {panel}
+          {hint}
           ongo={goToRecord}
           onseek={(t) => {
             playing = false;

@@ -318,10 +318,27 @@ function findBorder(sites: Point[], i: number, j: number, bounds: Box): [Point, 
   return (to - from) * Math.hypot(along.x, along.y) > 2 ? [pointAt(from), pointAt(to)] : null;
 }
 
+/** The distance that a popover keeps from the edge of the view and from a server. */
+const POPOVER_MARGIN = 4;
+
+/** Returns the height of the tallest popover that fits below all servers. */
+export function heightBelowServers(l: Layout, servers: number): number {
+  const lowest = Math.max(...l.positions.slice(0, servers).map((p) => p.y));
+  return l.height - lowest - l.radius - 2 * POPOVER_MARGIN;
+}
+
+const sum = (values: number[]): number => values.reduce((a, b) => a + b, 0);
+
+/** Returns the coordinates from `first` to `last` in steps of 6. Both are included, unless `last` is smaller. */
+const gridLine = (first: number, last: number): number[] => [
+  ...Array.from({ length: Math.max(0, Math.ceil((last - first) / 6)) }, (_, i) => first + 6 * i),
+  Math.max(first, last),
+];
+
 /**
- * Returns the centre for a popover of the given size near `anchor`. It tries all positions on a 6 px grid. The first
- * priority is to keep the anchor visible. Beyond that, the popover should be close to the anchor, and cover as little
- * as possible of the nodes and their logs.
+ * Returns the centre for a popover of the given size near `anchor`. It tries all positions on a grid. The first
+ * priority is to keep the anchor visible, and the second to cover no server. Beyond that, the popover should be close
+ * to the anchor, and cover as little as possible of the logs and the clients.
  */
 export function positionPopover(l: Layout, anchor: Point, size: Point, servers: number): Point {
   const { x: w, y: h } = size;
@@ -340,21 +357,22 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
     for (const { x, y } of l.positions) nodeBoxes.push({ x: x + 100, y, width: 140, height: 2 * l.radius });
   const overlap = (a: number, b: number, size: number): number => Math.max(0, size / 2 - Math.abs(a - b));
 
+  const serverPositions = l.positions.slice(0, servers);
+  const iconSize = 2 * (l.radius + POPOVER_MARGIN);
+  const columns = gridLine(w / 2 + POPOVER_MARGIN, l.width - w / 2 - POPOVER_MARGIN);
+  const rows = gridLine(l.bounds.y + h / 2 + POPOVER_MARGIN, l.height - h / 2 - POPOVER_MARGIN);
+
   let best = { x: 0, y: 0, cost: Number.POSITIVE_INFINITY };
-  for (let x = w / 2 + 4; x <= Math.max(w / 2 + 4, l.width - w / 2 - 4); x += 6)
-    for (
-      let y = l.bounds.y + h / 2 + 4;
-      y <= Math.max(l.bounds.y + h / 2 + 4, l.height - h / 2 - 4);
-      y += 6
-    ) {
+  for (const x of columns)
+    for (const y of rows) {
       const gap = Math.hypot(
         Math.max(0, Math.abs(x - anchor.x) - w / 2 - l.radius),
         Math.max(0, Math.abs(y - anchor.y) - h / 2 - l.radius),
       );
       const covered = nodeBoxes.map((t) => overlap(x, t.x, w + t.width) * overlap(y, t.y, h + t.height));
-      const anchorOverlap =
-        overlap(x, anchor.x, w + 2 * l.radius + 8) * overlap(y, anchor.y, h + 2 * l.radius + 8);
-      const cost = 1e4 * anchorOverlap + 4 * gap + covered.reduce((sum, area) => sum + area, 0);
+      const coveredIcon = (p: Point): number => overlap(x, p.x, w + iconSize) * overlap(y, p.y, h + iconSize);
+      const cost =
+        1e7 * coveredIcon(anchor) + 1e4 * sum(serverPositions.map(coveredIcon)) + 4 * gap + sum(covered);
       if (cost < best.cost) best = { x, y, cost };
     }
   return best;

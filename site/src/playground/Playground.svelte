@@ -6,7 +6,7 @@
   // A run is stored as a script: the cluster's configuration and the timed actions, which replay deterministically. On
   // load, the playground opens the share link in the URL, or else the run that this tab saved (savedRun.ts), or else
   // the default cluster (scenarios.ts).
-  import { onMount, tick } from 'svelte';
+  import { onMount, tick, untrack } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
   import { announce } from '../base/announce.ts';
   import { copyText } from '../base/clipboard.ts';
@@ -18,14 +18,11 @@
   import { fetchRun, parseRun, SCRIPT_TYPE, serializeRun, shortId, uploadRun } from '../cluster/short.ts';
   import InteractivePlayer from '../interactive/InteractivePlayer.svelte';
   import { interactiveMessages } from '../interactive/messages.ts';
+  import { nodeName } from '../player/describe.ts';
+  import { findHint } from './hints.ts';
   import { playgroundMessages } from './messages.ts';
   import { loadRun, type SavedRun, saveRun } from './savedRun.ts';
-  import {
-    emptyClusterScript,
-    INITIAL_SCRIPT,
-    INITIAL_SCRIPT_END,
-    type PresetScenario,
-  } from './scenarios.ts';
+  import { emptyClusterScript, INITIAL_SCRIPT, type PresetScenario } from './scenarios.ts';
 
   interface Props {
     lang: Lang;
@@ -58,17 +55,34 @@
   /** The playhead, which is the virtual time on display, in nanoseconds. */
   let time = $state(0);
   /** The number of records up to the playhead. */
-  let at = 0;
+  let at = $state(0);
   /** The last run with actions of the visitor that a scenario or a new cluster replaced. Undo returns to it. */
   let replacedRun = $state.raw<SavedRun>();
   /** The runs that Undo has left, in that order. Their sessions stay open, because only they can redo their actions. */
   let undoneRuns = $state.raw<{ session: LiveSession; playhead: Playhead; scenario: number }[]>([]);
   const isUndone = (s: LiveSession | null): boolean => undoneRuns.some((run) => run.session === s);
   let root: HTMLElement;
-  /** Whether the default cluster is open and the visitor has not acted on it yet. The caption then shows a hint. */
+  /** Whether the default cluster is open and the visitor has not acted on it yet. The first hint then shows. */
   let untouched = $state(false);
 
+  let player = $state<InteractivePlayer>();
+
+  /** The hint for the state at the playhead, or ''. A preset has none, because it performs its own actions. */
+  const hintText = $derived.by(() => {
+    if (!session || scenario >= 0) return '';
+    const { model } = session;
+    const hint = findHint(model, model.stateAfter(Math.min(at, model.count)));
+    if (!hint) return '';
+    return m.hints[hint.step](
+      nodeName(model, hint.old),
+      'leader' in hint ? nodeName(model, hint.leader) : '',
+    );
+  });
+
   $effect(() => announce(notice));
+  $effect(() => {
+    if (hintText) untrack(() => player?.tell(hintText));
+  });
 
   /**
    * Replaces the cluster with a new one that runs `script`, and reports whether that succeeded. The callback `prepare`
@@ -335,11 +349,15 @@
 <svelte:document onvisibilitychange={save} />
 <svelte:window onpagehide={save} onhashchange={openFromUrl} />
 
-{#snippet instruction()}
-  <p class="instruction">
-    <span class="mouse">{m.tryMouse}</span>
-    <span class="touch">{m.tryTouch}</span>
-  </p>
+{#snippet hint()}
+  {#if untouched}
+    <p class="instruction">
+      <span class="mouse">{m.tryMouse}</span>
+      <span class="touch">{m.tryTouch}</span>
+    </p>
+  {:else if hintText}
+    <p class="instruction">{hintText}</p>
+  {/if}
 {/snippet}
 
 {#snippet menuItems()}
@@ -388,12 +406,13 @@
   {:else if session}
     {#key session}
       <InteractivePlayer
+        bind:this={player}
         {session}
         {lang}
         bind:playing
         startTime={start?.time}
         startRecord={start?.at}
-        speaksEvents
+        showsProposalField
         {leadingTools}
         {menuItems}
         onplayhead={(records, t) => {
@@ -403,7 +422,7 @@
         onact={dropUndoneRuns}
         onundorun={replacedRun && returnToReplacedRun}
         onredorun={undoneRuns.length > 0 ? returnToUndoneRun : undefined}
-        customCaption={untouched && time >= INITIAL_SCRIPT_END ? instruction : undefined}
+        {hint}
       />
     {/key}
   {:else}
@@ -420,17 +439,13 @@
   .playground > :global(.bench) {
     grid-row: 2;
   }
-  /* The hint is as tall as the caption that later replaces it, so the cluster does not move. */
   .instruction {
-    grid-column: 1 / -1;
+    margin: 0;
+    padding: 0.5rem 1rem;
+    background: var(--now-soft);
     font-size: var(--s3);
     font-weight: 700;
     line-height: 1.4;
-  }
-  .instruction span {
-    padding: 0.2rem 0.6rem;
-    background: var(--now-soft);
-    border-radius: 8px;
   }
   /* Touch screens get a different hint, because dragging a finger scrolls the page instead of drawing a line. */
   @media (pointer: coarse) {
@@ -506,12 +521,8 @@
   }
   @container (max-width: 36rem) {
     .instruction {
-      align-content: center;
-      min-block-size: 2.8em;
+      padding-block: 0.3rem;
       font-size: var(--s2);
-    }
-    .playground :global(.raftlab-player .dock.with-news > :is(.transport, .time)) {
-      display: flex;
     }
     /* The scenario list shrinks a little to make room when the "Heal" button appears. */
     .playground label.scenario {

@@ -8,8 +8,22 @@ const en = {
   free: 'Free play',
   runIsBack: 'Your earlier run is back.',
   laterRunIsBack: 'Your later run is back.',
-  tryMouse: 'Click a server, or draw a line between servers.',
-  tryTouch: 'Tap a server to crash it or cut it off.',
+  tryMouse: 'Click a server, or draw a line between servers. To begin, cut off the leader S0.',
+  tryTouch: 'Tap a server to see its actions. To begin, cut off the leader S0.',
+  /** The sentence for each Hint of hints.ts. */
+  hints: {
+    writeToOld: (old: string) =>
+      `${old} is cut off from the majority, but still leads. Select ${old}, and propose a command.`,
+    awaitElection: (old: string) =>
+      `${old} can’t commit its entry. Let the cluster run until the majority elects a leader.`,
+    writeToNew: (old: string, leader: string) =>
+      `Select the new leader ${leader}, and propose a command that will replace ${old}’s entry.`,
+    awaitCommit: (_: string, leader: string) => `Let the cluster run until ${leader} commits its entry.`,
+    heal: (old: string, leader: string) =>
+      `${leader} has committed its entry. Heal the links, and watch ${old}’s log.`,
+    awaitReplacement: (old: string, leader: string) =>
+      `Let the cluster run until ${leader} replaces ${old}’s uncommitted entry.`,
+  },
   newCluster: 'New cluster',
   close: 'Close',
   servers: 'Servers',
@@ -41,8 +55,16 @@ const zh: PlaygroundMessages = {
   free: '自由操作',
   runIsBack: '已回到之前的运行。',
   laterRunIsBack: '已回到之后的运行。',
-  tryMouse: '点击一台服务器，或在服务器之间画一条线。',
-  tryTouch: '点一台服务器，让它崩溃或把它隔离。',
+  tryMouse: '点击一台服务器，或在服务器之间画一条线。先试试隔离领导者 S0。',
+  tryTouch: '点一台服务器，查看它的操作。先试试隔离领导者 S0。',
+  hints: {
+    writeToOld: (old) => `${old} 已与多数派隔离，但仍是领导者。选中 ${old}，向它提议一条命令。`,
+    awaitElection: (old) => `${old} 无法提交它的条目。让集群继续运行，直到多数派选出领导者。`,
+    writeToNew: (old, leader) => `选中新领导者 ${leader}，向它提议一条命令。这条命令将替换 ${old} 的条目。`,
+    awaitCommit: (_, leader) => `让集群继续运行，直到 ${leader} 提交它的条目。`,
+    heal: (old, leader) => `${leader} 已提交它的条目。恢复链路，然后观察 ${old} 的日志。`,
+    awaitReplacement: (old, leader) => `让集群继续运行，直到 ${leader} 替换 ${old} 未提交的条目。`,
+  },
   newCluster: '新集群',
   close: '关闭',
   servers: '服务器',

@@ -51,13 +51,10 @@ export interface PresetScenario {
 export const emptyClusterScript = (servers: number, clients: number, seed: number): string =>
   `raftlab-cluster 1\nkind raft\nfromZero\nservers ${servers}\nclients ${clients}\nseed ${seed}\nset preVote false\nset checkQuorum false\n`;
 
-/** The virtual time in nanoseconds at which INITIAL_SCRIPT ends and the visitor takes over. */
-export const INITIAL_SCRIPT_END = 500e6;
-
 /** The script of the default cluster. At its end, S0 is the leader and every server has committed three entries. */
 export const INITIAL_SCRIPT = `${emptyClusterScript(5, 1, 1)}at 100000000 timeOut S0
 at 200000000 propose S0 1 a
 at 270000000 propose S0 1 b
 at 340000000 propose S0 1 c
-until ${INITIAL_SCRIPT_END}
+until 500000000
 `;

@@ -518,7 +518,7 @@ test('offline after the first visit', async () => {
       async () => (await navigator.serviceWorker.ready).active?.state === 'activated',
     );
     await cachedSite.context.setOffline(true);
-    await first.page.goto(`${cachedSite.url}zh/playground/`);
+    await first.page.reload();
     await first.page.waitForSelector('.node:not(.down)');
   } finally {
     await cachedSite.close();
