@@ -61,7 +61,7 @@ export const LOST_AT = 0.5;
 /** A cluster view narrower than this uses smaller icons and margins. */
 export const COMPACT_WIDTH = 480;
 /** The space below a server for its log and one line of text, by icon size. */
-const SPACE_BELOW = { large: 56, small: 42 };
+const SPACE_BELOW = { large: 56, small: 50 };
 /** The distance by which partition borders extend beyond the bounds. */
 const BORDER_OVERHANG = 40;
 
@@ -369,7 +369,10 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
         Math.max(0, Math.abs(x - anchor.x) - w / 2 - l.radius),
         Math.max(0, Math.abs(y - anchor.y) - h / 2 - l.radius),
       );
-      const covered = nodeBoxes.map((t) => overlap(x, t.x, w + t.width) * overlap(y, t.y, h + t.height));
+      // A server's log shows the effect of an action, so it matters more than a client.
+      const covered = nodeBoxes.map(
+        (t, i) => (i < servers ? 4 : 1) * overlap(x, t.x, w + t.width) * overlap(y, t.y, h + t.height),
+      );
       const coveredIcon = (p: Point): number => overlap(x, p.x, w + iconSize) * overlap(y, p.y, h + iconSize);
       const cost =
         1e7 * coveredIcon(anchor) + 1e4 * sum(serverPositions.map(coveredIcon)) + 4 * gap + sum(covered);
