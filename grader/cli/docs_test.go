@@ -367,8 +367,7 @@ func TestDocsLinkToFiles(t *testing.T) {
 	}
 }
 
-// The README must stay short. The guides must list every check of "grade vet", and their example of a course file must
-// be valid.
+// The README must stay short. The guides must list every check of "grade vet".
 func TestGuidesAreComplete(t *testing.T) {
 	if n := strings.Count(repositoryFile(t, "README.md"), "\n"); n > 100 {
 		t.Errorf("README.md has %d lines, expected at most 100", n)
@@ -380,11 +379,34 @@ func TestGuidesAreComplete(t *testing.T) {
 			t.Errorf("docs/students/vet.md has no row for %s", a.Name)
 		}
 	}
+}
 
-	_, rest, _ := strings.Cut(repositoryFile(t, "docs/instructors/course-file.md"), "```toml\n")
-	course, _, _ := strings.Cut(rest, "```")
-	if _, err := batch.ParseCourse("grade.toml", []byte(course)); err != nil {
-		t.Errorf("docs/instructors/course-file.md: %v", err)
+// Readers copy whole blocks, so the settings in each block of the course file's page must be valid together. TestGuides
+// runs the course files of the other pages.
+func TestEachExampleOfACourseFileIsValid(t *testing.T) {
+	lab, err := batch.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	page := repositoryFile(t, "docs/instructors/course-file.md")
+	blocks := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(page, -1)
+	if len(blocks) == 0 {
+		t.Fatal("the page has no example")
+	}
+
+	for i, block := range blocks {
+		text := block[1]
+		if i > 0 {
+			// Only the first example is a complete file.
+			text = "time_zone = \"America/New_York\"\ndue = 2026-10-01T23:59:59\n" + text
+		}
+		course, err := batch.ParseCourse("grade.toml", []byte(text))
+		if err == nil {
+			err = course.Validate("grade.toml", lab)
+		}
+		if err != nil {
+			t.Errorf("%v\n%s", err, text)
+		}
 	}
 }
 
