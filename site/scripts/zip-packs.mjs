@@ -3,8 +3,6 @@
 // src/base/fetchFile.ts decompresses them in the browser.
 //
 // Usage: node scripts/zip-packs.mjs dist
-//
-// Users run this script with their own Node, which may be too old to import TypeScript.
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
