@@ -87,7 +87,7 @@ test('looking at it all on a phone downloads at most 1.6 MB, and using it moves 
   const ids = await page.locator('article > section:has(figure)').evaluateAll((all) => all.map((e) => e.id));
   for (const id of ids) await showFigure(page, id);
 
-  // Other pages would have begun the offline copy by now.
+  // A lesson would have begun the offline copy by now.
   await page.clock.runFor(15_000);
   assert.equal(await page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length), 0);
   const sizes = await Promise.all(requests.map((r) => r.sizes()));
@@ -285,19 +285,16 @@ test('a reader returns to the section where they stopped, and then goes on to st
   assert.equal(await page.getAttribute('.go[data-ready] > a', 'href'), '/steps/#candidate');
 });
 
-test('using a figure keeps a lab as the place to continue, and makes the article work offline', async (t) => {
-  const server = await serveSite({ quick: true });
-  const reader = await openSite({ reducedMotion: 'reduce' }, server.url);
-  t.after(() => reader.close().then(() => server.close()));
+test('using a figure keeps a lab as the place to continue', async (t) => {
+  const reader = await openSite({ reducedMotion: 'reduce' });
+  t.after(() => reader.close());
   const { page } = await reader.open(ARTICLE);
   await page.evaluate(() => localStorage.setItem('raftlab-last', 'code/agreement/'));
   await (await showFigure(page, 'one-vote')).getByRole('switch').click();
-  await page.waitForFunction(() => navigator.serviceWorker.controller);
 
-  server.close();
   await page.reload();
   await showFigure(page, 'figure-8');
-  await page.goto(server.url);
+  await page.goto(reader.url);
   assert.equal(await page.getAttribute('.go[data-ready] > a', 'href'), '/code/agreement/');
 });
 

@@ -148,17 +148,19 @@ test('an update keeps offline coding, even if its first attempt breaks off', asy
   assert.match(await page.content(), /_astro\/next\//);
 });
 
-test('a browser that saves data keeps the whole old release', async (t) => {
+test('a browser that saves data gets the new release, and its toolchain only on a coding page', async (t) => {
   const { host, site } = await openHost(t, PROFILE);
   const page = await codeAndLeave(site);
 
   host.read = nextReleaseWith("Object.defineProperty(navigator.connection, 'saveData', { value: true });");
   host.requests = [];
-  assert.equal(await tryUpdate(page), false);
-  assert.deepEqual(new Set(toolchainRequests(host)), new Set(['sizes.json']));
+  assert.equal(await tryUpdate(page), true);
+  assert.deepEqual(toolchainRequests(host), []);
 
+  await page.goto(`${site.url}steps/`);
+  await assertGraderWorks(page, 'updated');
   await assertGraderWorksOffline(page, site, host);
-  assert.doesNotMatch(await page.content(), /_astro\/next\//);
+  assert.match(await page.content(), /_astro\/next\//);
 });
 
 test('an update succeeds if there is no room for a second toolchain', async (t) => {
