@@ -1,31 +1,35 @@
 // The service worker that makes the website work offline. At build time, scripts/offline.mjs replaces the placeholder
-// values of the next five constants.
+// values of the next six constants.
 //
 // The scope may also contain a course's own pages, or another copy of the website. So the service worker answers only
 // for its build's files, and deletes only its own caches.
 //
 // A new release takes over as soon as it is downloaded, so that a reload always gets it. Open tabs keep running their
 // own release, because they ask for its files by hashed URLs, and its cache stays until the last of these tabs is gone.
+//
+// The service worker's URL names the languages to store, as in sw.js?lang=en&lang=zh. Browsers check that same URL for
+// updates, so each release stores the same languages. src/base/offlineCopy.ts adds one by registering a longer URL.
 const BUILD_HASH = 'BUILD';
 const TOOLCHAIN_FOLDERS = ['TOOLCHAIN'];
 const TOOLCHAIN_INDEX_URL = 'INDEX';
-const PRECACHE_URLS = ['FIRST'];
+const SHARED_URLS = ['SHARED'];
+const URLS_BY_LANGUAGE = { LANGUAGE: [] };
 const CACHE_ON_USE_URLS = ['LATER'];
 
 const pathOf = (url) => new URL(url, self.location).pathname;
 
 /** The website's folder on the host, such as "/raftlab/". */
 const SCOPE = pathOf('./');
-const BUILD_PATHS = new Set([...PRECACHE_URLS, ...CACHE_ON_USE_URLS].map(pathOf));
+const BUILD_PATHS = new Set(
+  [SHARED_URLS, ...Object.values(URLS_BY_LANGUAGE), CACHE_ON_USE_URLS].flat().map(pathOf),
+);
+const CACHE_ON_USE_PATHS = new Set(CACHE_ON_USE_URLS.map(pathOf));
 
 /** No path contains a space, so the prefix of "/" doesn't match the caches of "/raftlab/". */
 const CACHE_PREFIX = `raftlab ${SCOPE} `;
 const SITE_CACHE = CACHE_PREFIX + BUILD_HASH;
 /** All releases share this cache, which src/grader/storedFiles.ts fills and reads. */
 const TOOLCHAIN_CACHE = `${CACHE_PREFIX}toolchain`;
-/** Visitors may still have caches whose names lack the scope. Such a cache can belong to any copy on the host. */
-const UNSCOPED_SITE_CACHE = /^raftlab-(big-)?[0-9a-f]+$/;
-const UNSCOPED_TOOLCHAIN_CACHE = 'raftlab-toolchain';
 /** The cache entry with the IDs of the tabs that were open when this release took over. */
 const OLD_TABS = 'old-tabs.json';
 
@@ -36,48 +40,13 @@ const OLD_TABS = 'old-tabs.json';
 const VERSIONED = /^(.*\/)(_astro|wasm|toolchain)\//;
 const SCRIPT_OR_STYLE = /\/_astro\/.*\.(js|css)$/;
 const HASHED_TOOLCHAIN = /\/toolchain\/([0-9a-f]{16})\//;
-/** Matches the downloads that a coding page needs, in the releases whose toolchain had no hashed URLs. */
-const UNHASHED_TOOLCHAIN = /\/toolchain\/(sizes\.json|go\/(export|objects|kit|more)\.)/;
 
 const isOwnVersioned = (path) => VERSIONED.exec(path)?.[1] === SCOPE;
 
 /** Reports whether a path belongs to this build, or to an earlier release that an open tab may still run. */
 const isOwn = (path) => BUILD_PATHS.has(path) || isOwnVersioned(path);
 
-/** Returns the paths in a cache, without creating that cache. */
-async function listPaths(cacheName) {
-  if (!(await caches.has(cacheName))) return [];
-  const cache = await caches.open(cacheName);
-  return (await cache.keys()).map((request) => pathOf(request.url));
-}
-
-/**
- * Returns the names of the unscoped site caches that this copy of the website has filled. The cache of the copy at "/"
- * may also contain files of a copy at "/raftlab/", so the shortest folder is the owner. A failed installation leaves an
- * empty cache, which any copy may delete.
- */
-async function findUnscopedSiteCaches() {
-  const own = [];
-  for (const name of await caches.keys()) {
-    if (!UNSCOPED_SITE_CACHE.test(name)) continue;
-    const folders = (await listPaths(name)).flatMap((path) => VERSIONED.exec(path)?.[1] ?? []);
-    const [owner = SCOPE] = folders.sort((a, b) => a.length - b.length);
-    if (owner === SCOPE) own.push(name);
-  }
-  return own;
-}
-
-/**
- * Deletes the host's other pages from the unscoped site caches. Their service worker stores every page in its scope, and
- * it stays active for as long as this release's installation is postponed.
- */
-async function deleteForeignPages() {
-  for (const name of await findUnscopedSiteCaches()) {
-    const cache = await caches.open(name);
-    for (const path of await listPaths(name))
-      if (!isOwn(path) && path !== pathOf(OLD_TABS)) await cache.delete(path);
-  }
-}
+const listPaths = async (cache) => (await cache.keys()).map((request) => pathOf(request.url));
 
 const openTabs = async () =>
   (await self.clients.matchAll({ includeUncontrolled: true })).map((tab) => tab.id);
@@ -94,16 +63,15 @@ const nameOf = (url) =>
  * version of them. The URLs come from the index, because a host's copy of the website may have split or compressed the
  * files.
  */
-async function findMissingFiles() {
-  const stored = await listPaths(TOOLCHAIN_CACHE);
-  const used = [...stored, ...(await listPaths(UNSCOPED_TOOLCHAIN_CACHE)).filter(isOwnVersioned)];
-  if (used.length === 0 || !TOOLCHAIN_INDEX_URL) return [];
+async function findMissingFiles(toolchain) {
+  const stored = await listPaths(toolchain);
+  if (stored.length === 0 || !TOOLCHAIN_INDEX_URL) return [];
 
   const { files } = await (await fetch(TOOLCHAIN_INDEX_URL)).json();
   const parts = Object.values(files).flatMap((file) => file.parts);
   const urls = [...parts.map((part) => part.path), TOOLCHAIN_INDEX_URL].map(pathOf);
 
-  const usedNames = new Set(used.map(nameOf));
+  const usedNames = new Set(stored.map(nameOf));
   return urls.filter((url) => usedNames.has(nameOf(url)) && !stored.includes(url));
 }
 
@@ -113,19 +81,9 @@ async function findMissingFiles() {
  */
 async function renewToolchain() {
   const toolchain = await caches.open(TOOLCHAIN_CACHE);
-  const missing = await findMissingFiles();
-  const unscoped = await listPaths(UNSCOPED_TOOLCHAIN_CACHE);
-  const needsDownload = missing.some((url) => !unscoped.includes(url));
-  if (needsDownload && navigator.connection?.saveData) {
-    if (self.registration.active) throw new Error('The update is postponed, because the browser saves data.');
-    return; // there is no previous release to keep
-  }
-
+  const missing = await findMissingFiles(toolchain);
   try {
-    for (const url of missing) {
-      const copy = await caches.match(url, { cacheName: UNSCOPED_TOOLCHAIN_CACHE, ignoreVary: true });
-      await (copy ? toolchain.put(url, copy) : toolchain.add(url));
-    }
+    for (const url of missing) await toolchain.add(url);
   } catch (e) {
     if (e.name !== 'QuotaExceededError') throw e;
     // There is no room for two toolchains, so no later attempt would succeed. Update without the offline toolchain.
@@ -133,12 +91,20 @@ async function renewToolchain() {
   }
 }
 
+/** Returns the URLs of the offline copy. If the service worker's URL names no language, the copy has all of them. */
+function listOfflineCopy() {
+  const chosen = new URL(self.location).searchParams.getAll('lang');
+  const languages = chosen.length > 0 ? chosen : Object.keys(URLS_BY_LANGUAGE);
+  return [...SHARED_URLS, ...languages.flatMap((lang) => URLS_BY_LANGUAGE[lang])];
+}
+
 async function install() {
-  await deleteForeignPages();
-  await renewToolchain();
+  // A browser that saves data still updates its pages, or it would show the old release forever. The much larger
+  // toolchain can wait until a coding page needs it.
+  if (!navigator.connection?.saveData) await renewToolchain();
   const cache = await caches.open(SITE_CACHE);
   // addAll is atomic: if any download fails, nothing is cached and the installation fails.
-  await cache.addAll(PRECACHE_URLS.map((url) => new Request(url, { cache: 'no-cache' })));
+  await cache.addAll(listOfflineCopy().map((url) => new Request(url, { cache: 'no-cache' })));
   await self.skipWaiting();
 }
 
@@ -148,17 +114,20 @@ async function activate() {
   await cache.put(OLD_TABS, new Response(JSON.stringify(await openTabs())));
 }
 
-/** Deletes this copy's files from the unscoped caches, and leaves those of the host's other copies. */
-async function deleteUnscopedFiles() {
-  for (const name of await findUnscopedSiteCaches()) await caches.delete(name);
+/** Deletes this copy's files from the caches with the given names, except from the two that this release uses. */
+async function deleteOldCaches(names) {
+  for (const name of names) {
+    if (name === SITE_CACHE || name === TOOLCHAIN_CACHE) continue;
+    if (name.startsWith(CACHE_PREFIX)) await caches.delete(name);
 
-  const paths = await listPaths(UNSCOPED_TOOLCHAIN_CACHE);
-  if (paths.every(isOwnVersioned)) {
-    await caches.delete(UNSCOPED_TOOLCHAIN_CACHE);
-    return;
+    // Up to release 0.14, the names lack the scope, so such a cache may still serve another copy on the host.
+    if (/^raftlab-(toolchain|(big-)?[0-9a-f]+)$/.test(name)) {
+      const cache = await caches.open(name);
+      const versioned = (await listPaths(cache)).filter((path) => VERSIONED.test(path));
+      if (versioned.every(isOwnVersioned)) await caches.delete(name);
+      else for (const path of versioned.filter(isOwnVersioned)) await cache.delete(path);
+    }
   }
-  const shared = await caches.open(UNSCOPED_TOOLCHAIN_CACHE);
-  for (const path of paths.filter(isOwnVersioned)) await shared.delete(path);
 }
 
 /** Deletes the files of other releases, once no tab can need them. */
@@ -170,10 +139,7 @@ async function deleteOldReleases() {
   const names = await caches.keys();
   // One of the caches may belong to an even newer release. That release will clean up instead.
   if (self.registration.installing || self.registration.waiting) return;
-  for (const name of names)
-    if (name.startsWith(CACHE_PREFIX) && name !== SITE_CACHE && name !== TOOLCHAIN_CACHE)
-      await caches.delete(name);
-  await deleteUnscopedFiles();
+  await deleteOldCaches(names);
 
   const toolchain = await caches.open(TOOLCHAIN_CACHE);
   for (const request of await toolchain.keys())
@@ -181,36 +147,46 @@ async function deleteOldReleases() {
   await cache.delete(OLD_TABS);
 }
 
-/** Reloads a tab whose release is gone from the host, and is too old to offer a reload itself. */
-async function reloadTab(id) {
-  const tab = await self.clients.get(id);
-  const url = new URL(tab.url);
-  if (url.searchParams.get('release') === BUILD_HASH) return;
-  // Navigating to the same URL would only scroll to its fragment.
-  url.searchParams.set('release', BUILD_HASH);
-  await tab.navigate(url);
-}
-
 async function store(path, response) {
   const cache = await caches.open(SITE_CACHE);
   await cache.put(path, response);
 }
 
-/** Serves a request from the cache if possible. Otherwise it fetches the file, and caches it if this build has it. */
-async function respond(e, path) {
+/** Returns undefined also if the browser's storage is damaged, because the website must still work online. */
+function findStored(path) {
   const cacheName = isOwnVersioned(path) ? undefined : SITE_CACHE;
-  // If the browser's storage is damaged, the website must still work online.
-  const cached = await caches.match(path, { cacheName, ignoreVary: true }).catch(() => undefined);
+  return caches.match(path, { cacheName, ignoreVary: true }).catch(() => undefined);
+}
+
+/**
+ * Fetches a file that is not stored. An offline visitor who opens a page in the language that the copy lacks gets the
+ * stored translation instead of the browser's error page. The parameter "offline" makes that page say why.
+ */
+async function fetchOrRedirect(request) {
+  try {
+    return await fetch(request);
+  } catch (e) {
+    const url = new URL(request.url);
+    const page = url.pathname.slice(SCOPE.length);
+    url.pathname = SCOPE + (page.startsWith('zh/') ? page.slice('zh/'.length) : `zh/${page}`);
+    if (request.mode !== 'navigate' || !(await findStored(url.pathname))) throw e;
+    url.searchParams.set('offline', '');
+    return Response.redirect(url);
+  }
+}
+
+/** Serves a request from the cache if possible, and otherwise from the host. */
+async function respond(e, path) {
+  const cached = await findStored(path);
   if (cached) return cached;
 
-  const response = await fetch(e.request);
-  if (response.status === 404 && UNHASHED_TOOLCHAIN.test(path) && e.clientId)
-    e.waitUntil(reloadTab(e.clientId));
+  const response = await fetchOrRedirect(e.request);
   // If this release was installed during its upload, the cache may hold a page of the previous release, whose scripts
   // are gone. Every reload would get that page again. Unregistering lets the next page install a fresh copy.
   if (response.status === 404 && SCRIPT_OR_STYLE.test(path)) e.waitUntil(self.registration.unregister());
+  // Never store a page of the other language here. The host may have a newer release, whose scripts the copy lacks.
   // Ignore a failed write, for example on a full disk. The next visit then downloads the file again.
-  if (BUILD_PATHS.has(path) && response.ok && response.type === 'basic')
+  if (CACHE_ON_USE_PATHS.has(path) && response.ok && response.type === 'basic')
     e.waitUntil(store(path, response.clone()).catch(() => undefined));
   return response;
 }

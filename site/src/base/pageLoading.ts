@@ -3,6 +3,7 @@
 // This script must work when every other download fails. So astro.config.mjs inlines it into the head of each page,
 // it brings its styles along, and other code reaches it through the global variable `pageLoading`. Don't import it.
 import { langOf } from './lang.ts';
+import { installOfflineCopy, isWorkPage } from './offlineCopy.ts';
 
 export interface PageLoading {
   /** Returns `work`, which waits for the network. Until it ends, a long time without progress causes a notice. */
@@ -29,12 +30,15 @@ const OFFLINE_COPY_AFTER_SECONDS = 10;
 /** Matches the components that wait for their scripts. Mark the placeholder of a dynamic import with data-loading. */
 const WAITING_COMPONENT = 'astro-island[ssr]:not([client=visible]), [data-loading]';
 
+const lang = langOf(document.documentElement.lang);
 const m = {
   en: {
     unsupported: 'This browser is too old. Use Safari 16.4 or newer, or a recent Firefox, Chrome or Edge.',
     updated: 'A new version of this website is ready.',
     missing: 'The server no longer has a file that this page needs. The website may have been updated.',
     failed: 'Part of this page could not be downloaded. Check your connection.',
+    untranslated:
+      'The Chinese pages are not stored for offline use. Open a lesson in Chinese when you are online.',
     slow: 'Loading is taking longer than usual.',
     reload: 'Reload',
     close: 'Close',
@@ -44,14 +48,15 @@ const m = {
     updated: '网站有新版本了。',
     missing: '服务器上已没有本页需要的文件，网站可能更新过。',
     failed: '本页有一部分未能下载，请检查网络连接。',
+    untranslated: '英文页面尚未保存，无法离线查看。请在联网时打开任意一节英文课程。',
     slow: '加载时间比平时长。',
     reload: '重新加载',
     close: '关闭',
   },
-}[langOf(document.documentElement.lang)];
+}[lang];
 
 /** The notices, from the most to the least important. */
-const NOTICES = ['unsupported', 'updated', 'missing', 'failed', 'slow', 'progress'] as const;
+const NOTICES = ['unsupported', 'updated', 'missing', 'failed', 'untranslated', 'slow', 'progress'] as const;
 type Notice = (typeof NOTICES)[number];
 
 const active = new Set<Notice>();
@@ -102,7 +107,7 @@ function render(): void {
   const text = shown === 'progress' ? progressText : m[shown];
   if (message.textContent !== text) message.textContent = text;
   message.setAttribute('role', shown === 'progress' ? 'none' : 'alert');
-  reloadButton.hidden = shown === 'progress' || shown === 'unsupported';
+  reloadButton.hidden = shown === 'progress' || shown === 'unsupported' || shown === 'untranslated';
   box.dataset['notice'] = shown;
 
   // An open dialog disables everything outside it. While a style sheet is loading, the body may not exist yet.
@@ -143,9 +148,9 @@ function tick(): void {
 
   const isBusy = (isWaiting || otherWork.size > 0) && !isSlow;
   idleSeconds = isBusy ? 0 : idleSeconds + 1;
-  // Registering again does nothing, unless the last installation broke off.
-  if (idleSeconds === OFFLINE_COPY_AFTER_SECONDS)
-    serviceWorker?.register(`${import.meta.env.BASE_URL}sw.js`).catch(() => undefined);
+  if (idleSeconds === OFFLINE_COPY_AFTER_SECONDS && serviceWorker && isWorkPage())
+    // After a failure, the next page tries again.
+    installOfflineCopy(serviceWorker, lang).catch(() => undefined);
 }
 setInterval(tick, 1000);
 
@@ -167,6 +172,14 @@ globalThis.pageLoading = {
 // even be parsed, which would look like a failed download.
 if (typeof DecompressionStream !== 'function') active.add('unsupported');
 
+// The service worker adds this parameter when it shows this page instead of a translation that it hasn't stored.
+const address = new URL(location.href);
+if (address.searchParams.has('offline')) {
+  active.add('untranslated');
+  address.searchParams.delete('offline');
+  history.replaceState(history.state, '', address);
+}
+
 // Browsers remember that an import has failed, so only a reload can retry it.
 const onFailure = (): void => pageLoading!.report('failed');
 addEventListener('astro:hydration-error', onFailure);
@@ -185,9 +198,10 @@ document.addEventListener('readystatechange', () => {
   if (!document.querySelector('.site-footer')) onFailure();
 });
 
-// The first service worker that takes control has this page's release. Each later one brings a new release.
-let isControlled = Boolean(serviceWorker?.controller);
+// The first service worker that takes control has this page's release, and one with another URL adds a language. Any
+// other brings a new release.
+let controllerUrl = serviceWorker?.controller?.scriptURL;
 serviceWorker?.addEventListener('controllerchange', () => {
-  if (isControlled) setNotice('updated');
-  isControlled = true;
+  if (serviceWorker.controller?.scriptURL === controllerUrl) setNotice('updated');
+  controllerUrl = serviceWorker.controller?.scriptURL;
 });

@@ -1,4 +1,4 @@
-// Tests the offline copy, and what visitors see when a new release is deployed.
+// Tests how the offline copy is updated, and what visitors see when a new release is deployed.
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
@@ -7,6 +7,7 @@ import type { Page } from 'playwright-core';
 import { publishedPath } from '../../scripts/large-files.ts';
 import { dist, type Site } from './browser.ts';
 import { type Host, openHost, readFrom } from './host.ts';
+import { waitForLanguages, waitForOfflineCopy } from './offlineCopy.ts';
 import { PHONE } from './pages.ts';
 import { exercisePage } from './steps.ts';
 
@@ -46,9 +47,6 @@ async function assertGraderWorks(page: Page, name: string): Promise<void> {
   await exercisePage(page).write(`${name}()`);
   await page.locator('.write .list', { hasText: name }).waitFor();
 }
-
-const waitForOfflineCopy = (page: Page) =>
-  page.waitForFunction(() => navigator.serviceWorker.controller?.state === 'activated');
 
 const checkForUpdate = (page: Page) =>
   page.evaluate(async () => void (await (await navigator.serviceWorker.ready).update()));
@@ -163,6 +161,46 @@ test('a browser that saves data gets the new release, and its toolchain only on 
   assert.match(await page.content(), /_astro\/next\//);
 });
 
+// Release 0.15 registers sw.js without a language, and stores both.
+for (const [script, pages] of [
+  ['/sw.js?lang=zh', ['/zh/']],
+  ['/sw.js', ['/', '/zh/']],
+] as const) {
+  test(`a visitor with ${script} who only reads gets the new release of ${pages.join(' and ')}`, async (t) => {
+    const { host, site } = await openHost(t, PROFILE);
+    const { page } = await site.open('zh/manual/');
+    await page.evaluate(async (url) => void (await navigator.serviceWorker.register(url)), script);
+    await waitForOfflineCopy(page);
+
+    host.read = readNextRelease;
+    await page.reload();
+    await page.locator('#page-notice[data-notice=updated]').waitFor();
+
+    host.faults = [[/./, 'silent']];
+    for (const path of pages) {
+      await page.goto(new URL(path, site.url).href);
+      assert.match(await page.content(), /_astro\/next\//, path);
+    }
+  });
+}
+
+test('a language that is added after a new release brings that release for both languages', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const { page } = await site.open('quiz/');
+  await waitForOfflineCopy(page);
+
+  host.read = readNextRelease;
+  await page.goto(`${site.url}zh/quiz/`);
+  await waitForLanguages(page, 'en', 'zh');
+
+  host.faults = [[/./, 'silent']];
+  for (const path of ['playground/', 'zh/playground/']) {
+    await page.goto(site.url + path);
+    await page.locator('.node').first().waitFor();
+    assert.match(await page.content(), /_astro\/next\//, path);
+  }
+});
+
 test('an update succeeds if there is no room for a second toolchain', async (t) => {
   const { host, site } = await openHost(t, PROFILE);
   const page = await codeAndLeave(site);
@@ -171,7 +209,7 @@ test('an update succeeds if there is no room for a second toolchain', async (t) 
   assert.equal(await tryUpdate(page), true);
 });
 
-test('an update downloads no toolchain for a visitor who only reads', async (t) => {
+test('an update downloads no toolchain for a visitor who has written no code', async (t) => {
   const { host, site } = await openHost(t, PROFILE);
   const { page } = await site.open('quiz/');
   await waitForOfflineCopy(page);
@@ -234,29 +272,4 @@ test('pages load from the host when the cache cannot be read', async (t) => {
   });
   await page.goto(`${site.url}playground/`);
   await page.locator('.node').first().waitFor();
-});
-
-test('a tab of a release without hashed URLs keeps its files, and is reloaded if it lacks one', async (t) => {
-  const { host, site } = await openHost(t, PROFILE);
-  host.read = (path) => Buffer.from(path === '/sw.js' ? 'onactivate = () => clients.claim()' : 'old');
-  const { page } = await site.open('steps/#vote');
-  await page.evaluate(async () => {
-    await (await caches.open('raftlab-0123')).add('/wasm/wasm_exec.js');
-    await (await caches.open('raftlab-big-0123')).add('/toolchain/grader.wasm');
-    await navigator.serviceWorker.register('/sw.js');
-  });
-  await waitForOfflineCopy(page);
-  const oldWorker = await page.evaluateHandle(() => navigator.serviceWorker.controller);
-
-  host.read = readFrom(dist);
-  // The old service worker sends this request to the host, which must not respond with the new grader.
-  assert.equal(await page.evaluate(async () => (await fetch('/toolchain/grader.wasm?net')).status), 404);
-  await checkForUpdate(page);
-  await page.waitForFunction((old) => navigator.serviceWorker.controller !== old, oldWorker);
-  for (const url of ['/wasm/wasm_exec.js', '/toolchain/grader.wasm?net'])
-    assert.equal(await page.evaluate(async (u) => (await fetch(u)).text(), url), 'old');
-
-  await page.evaluate(() => void fetch('/toolchain/sizes.json'));
-  await page.locator('.cm-content').waitFor();
-  assert.match(page.url(), /#vote$/);
 });

@@ -14,13 +14,12 @@ export class FakeOrigin {
   readonly caches = new Map<string, Files>();
   /** The IDs of the open tabs. */
   tabs: string[] = [];
-  savesData = false;
   /** The paths that the host was asked for. */
   requests: string[] = [];
 
-  /** Installs and activates the service worker that the host has in the folder `scope`. */
-  async install(scope: string): Promise<(path: string) => Promise<string>> {
-    const location = new URL(`${scope}sw.js`, ORIGIN);
+  /** Installs and activates the service worker that the host has in the folder `scope`, with `query` in its URL. */
+  async install(scope: string, query = ''): Promise<(path: string) => Promise<string>> {
+    const location = new URL(`${scope}sw.js${query}`, ORIGIN);
     const listeners: Record<string, (event: object) => void> = {};
     runInNewContext(this.host![location.pathname]!, {
       URL,
@@ -32,10 +31,10 @@ export class FakeOrigin {
       },
       fetch: (resource: Resource) => this.fetch(pathOf(resource, location)),
       caches: this.cacheStorage(location),
-      navigator: { connection: { saveData: this.savesData } },
+      navigator: {},
       self: {
         location,
-        registration: { active: this.caches.size > 0 },
+        registration: {},
         clients: { claim: () => {}, matchAll: () => this.tabs.map((id) => ({ id })) },
         skipWaiting: () => {},
         addEventListener: (type: string, listener: () => void) => (listeners[type] = listener),
@@ -58,11 +57,15 @@ export class FakeOrigin {
     await dispatch('install');
     await dispatch('activate');
 
-    // The result visits a path, and returns the text that the visitor gets.
-    return async (path) => {
-      const response = await dispatch('fetch', { url: ORIGIN + path, method: 'GET', mode: 'navigate' });
-      return (response ?? (await this.fetch(path))).text();
+    /** Visits a path, follows redirects, and returns the text that the visitor gets. */
+    const visit = async (path: string): Promise<string> => {
+      const url = new URL(path, ORIGIN).href;
+      const response =
+        (await dispatch('fetch', { url, method: 'GET', mode: 'navigate' })) ?? (await this.fetch(path));
+      const target = response.headers.get('location');
+      return target ? visit(target) : response.text();
     };
+    return visit;
   }
 
   private async fetch(path: string): Promise<Response> {
@@ -101,7 +104,6 @@ export class FakeOrigin {
 
     return {
       open,
-      has: async (name: string) => this.caches.has(name),
       keys: async () => [...this.caches.keys()],
       delete: async (name: string) => this.caches.delete(name),
       match: async (resource: Resource, { cacheName }: { cacheName?: string }) =>

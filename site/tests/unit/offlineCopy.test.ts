@@ -1,4 +1,4 @@
-// Tests how the offline copy shares a host with other pages, and with other copies of the website.
+// Tests which files the offline copy stores, and how it shares a host with other pages and other copies of the website.
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,8 +17,11 @@ function build(scope: string, release: number): Files {
   const toolchain = [COMPILER, grader(release)].map((path) => [path, { parts: [{ path }] }]);
   const files: Files = {
     'index.html': `home ${release}`,
+    'zh/index.html': `首页 ${release}`,
     [`_astro/page-${release}.js`]: `script ${release}`,
     'manual/pictures/lab.png': `picture ${release}`,
+    'pagefind/index/en_1a.pf_index': 'words',
+    'pagefind/index/zh-cn_1a.pf_index': '词',
     [COMPILER]: 'compiler',
     [grader(release)]: `grader ${release}`,
     [index(release)]: JSON.stringify({ files: Object.fromEntries(toolchain) }),
@@ -73,6 +76,41 @@ for (const scope of ['/', '/raftlab/']) {
     assert.equal(await visit(scope), 'home 1');
     assert.equal(await visit(`${scope}manual/pictures/lab.png`), 'picture 1');
   });
+
+  for (const [lang, own, other, home] of [
+    ['en', '', 'zh/', 'home 1'],
+    ['zh', 'zh/', '', '首页 1'],
+  ]) {
+    test(`the ${lang} copy in ${scope} gets the other language from the host, or offline shows its own`, async () => {
+      const origin = new FakeOrigin();
+      origin.host = build(scope, 1);
+      const visit = await origin.install(scope, `?lang=${lang}`);
+
+      origin.host = build(scope, 2);
+      assert.equal(await visit(scope + own), home);
+      assert.equal(await visit(scope + other), origin.host[scope + other]);
+      // The page of release 2 must not have joined the scripts of release 1.
+      origin.host = undefined;
+      assert.equal(await visit(scope + other), home);
+    });
+  }
+}
+
+const ENGLISH = ['/', '/pagefind/index/en_1a.pf_index'];
+const CHINESE = ['/zh/', '/pagefind/index/zh-cn_1a.pf_index'];
+
+for (const [query, paths] of [
+  ['?lang=en', ENGLISH],
+  ['?lang=zh', CHINESE],
+  ['?lang=zh&lang=en', [...ENGLISH, ...CHINESE]],
+  ['', [...ENGLISH, ...CHINESE]],
+] as const) {
+  test(`sw.js${query} downloads the scripts and ${paths.join(' ')}`, async () => {
+    const origin = new FakeOrigin();
+    origin.host = build('/', 1);
+    await origin.install('/', query);
+    assert.deepEqual(origin.requests.toSorted(), ['/_astro/page-1.js', ...paths].toSorted());
+  });
 }
 
 for (const [updated, other] of [
@@ -96,13 +134,10 @@ for (const [updated, other] of [
   });
 
   test(`an update in ${updated} keeps the unscoped caches of the copy in ${other}`, async () => {
-    // The service worker at the root has also stored the first visit to the other copy.
-    const firstVisit = (scope: string, folder: string): Files =>
-      scope === '/' ? { [folder]: 'home 1', [`${folder}_astro/page-1.js`]: 'script 1' } : {};
     const origin = new FakeOrigin();
-    addUnscopedCopy(origin, other, 'raftlab-0a', firstVisit(other, updated));
+    addUnscopedCopy(origin, other, 'raftlab-0a');
     const otherCaches = structuredClone(origin.caches);
-    addUnscopedCopy(origin, updated, 'raftlab-0b', firstVisit(updated, other));
+    addUnscopedCopy(origin, updated, 'raftlab-0b');
 
     origin.host = build(updated, 2);
     const visit = await origin.install(updated);
@@ -112,7 +147,7 @@ for (const [updated, other] of [
   });
 }
 
-test('an update takes over unscoped caches, and deletes them after the last old tab', async () => {
+test('an update deletes unscoped caches after the last old tab', async () => {
   const origin = new FakeOrigin();
   addUnscopedCopy(origin, '/', 'raftlab-0a', { '/schedule/': '5 March' });
   origin.tabs = ['old'];
@@ -121,26 +156,10 @@ test('an update takes over unscoped caches, and deletes them after the last old 
 
   assert.equal(await visit('/schedule/'), '1 March');
   assert.equal(await visit('/_astro/page-1.js'), 'script 1');
-  assert.ok(!origin.requests.includes(`/${COMPILER}`), 'the unchanged compiler was downloaded again');
 
   origin.tabs = ['new'];
   await visit('/schedule/');
   assert.deepEqual(unscopedCaches(origin), []);
-  assert.deepEqual(origin.caches.get('raftlab / toolchain'), {
-    [`/${COMPILER}`]: 'compiler',
-    [`/${grader(2)}`]: 'grader 2',
-    [`/${index(2)}`]: origin.host[`/${index(2)}`],
-  });
   origin.host = undefined;
   assert.equal(await visit('/'), 'home 2');
-});
-
-test("a postponed update deletes the host's other pages from the old copy, and nothing else", async () => {
-  const origin = new FakeOrigin();
-  addUnscopedCopy(origin, '/', 'raftlab-0a', { '/schedule/': '5 March' });
-  origin.savesData = true;
-  origin.host = build('/', 2);
-
-  await assert.rejects(origin.install('/'));
-  assert.deepEqual(origin.caches.get('raftlab-0a'), { '/': 'home 1', '/_astro/page-1.js': 'script 1' });
 });
