@@ -40,6 +40,21 @@ export class Views {
     copyFileSync(`${this.dir}/results/interviews/${name}.html`, `${this.dir}/${name}.html`);
   }
 
+  /** Grades a class, given as each student's files, and returns the URL of the folder with the results. */
+  gradeClass(students: Record<string, Record<string, string>>): string {
+    const files = Object.entries(students).flatMap(([student, own]) =>
+      Object.entries(own).map(([name, text]) => [`${student}/${name}`, text]),
+    );
+    this.cli.run(
+      'batch',
+      this.cli.folder(Object.fromEntries(files)),
+      '--out',
+      `${this.dir}/class`,
+      '--player',
+    );
+    return `file://${this.dir}/class/`;
+  }
+
   /**
    * Plants a bug in the correct key/value or lock service, and writes a replay named after the bug. Returns the
    * failure that `grade --json` reports.
@@ -102,6 +117,10 @@ export class Views {
     await page.goto(`file://${this.dir}/${name}.html`);
     await page.waitForSelector('.report');
     return { page, errors };
+  }
+
+  newPage(): Promise<Page> {
+    return this.site.context.newPage();
   }
 
   async close(): Promise<void> {
