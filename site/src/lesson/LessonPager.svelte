@@ -12,6 +12,7 @@
   import { showAnswer } from '../base/showAnswer.ts';
   import StorageWarning from '../progress/StorageWarning.svelte';
   import { storedProgress } from '../progress/storedProgress.svelte.ts';
+  import { showLinkedQuestion } from './linkedQuestion.ts';
   import { lessonMessages } from './messages.ts';
   import { findPageByHash, findResumePage, type Page } from './pages.ts';
   import { BLOCK_SELECTOR, Presenter } from './presenter.ts';
@@ -297,8 +298,10 @@
   /** Opens the page that the URL's fragment names. By default, a returning learner continues where they stopped. */
   function openFromUrl(): void {
     const linked = linkedPage();
-    const linksToTask = pages[linked]?.tasks.some((id) => location.hash === `#task-${id}`);
-    showPage(pages[linked] ? linked : findResumePage(pages, solvedOn), linksToTask);
+    const skipsStory =
+      pages[linked]?.tasks.some((id) => location.hash === `#task-${id}`) ||
+      pages[linked]?.questions.some((id) => location.hash === `#question-${id}`);
+    showPage(pages[linked] ? linked : findResumePage(pages, solvedOn), skipsStory);
   }
 
   function followLink(): void {
@@ -306,12 +309,14 @@
     if (location.hash !== '' && linkedPage() < 0) return;
     openFromUrl();
     focusPage();
+    showLinkedQuestion();
   }
 
   onMount(() => {
     const stopWatching = storedProgress.watchProgress();
     ready = true;
     openFromUrl();
+    showLinkedQuestion();
     return stopWatching;
   });
 </script>

@@ -142,13 +142,12 @@
               onkeyup={() => (isArrowDown = false)}
             >
             <span>{@html renderInlineMarkdown(c.text[lang])}</span>
+            <!-- The mark belongs to the choice. The reason below it is true, also for a wrong choice. -->
+            <b class="mark" aria-hidden="true">{submitted?.[i] ? (c.correct ? '✓' : '✗') : ''}</b>
           </label>
           <div>
             {#if submitted?.[i]}
-              <p class="why">
-                <span aria-hidden="true">{c.correct ? '✓' : '✗'}</span>
-                {@html renderInlineMarkdown(c.why[lang])}
-              </p>
+              <p class="why">{@html renderInlineMarkdown(c.why[lang])}</p>
             {/if}
           </div>
         </div>
@@ -162,3 +161,18 @@
     </div>
   </form>
 </section>
+
+<style>
+  /* The mark keeps its room, so that it doesn't wrap the choice again. */
+  .mark {
+    flex: 0 0 1em;
+  }
+  .wrong .mark {
+    color: var(--broken);
+  }
+  /* A lesson hides what follows an unsolved task or an unfinished story, but a link to a question must show it. */
+  :global(.lesson-scene astro-island:has(.question :target)) {
+    /* biome-ignore lint/complexity/noImportantStyles: it overrides the rules of two style sheets */
+    display: block !important;
+  }
+</style>

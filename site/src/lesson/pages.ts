@@ -121,11 +121,12 @@ export function findResumePage(pages: readonly Page[], solvedOn: (page: Page) =>
   return Math.min(lastWorkedOn + 1, firstUnfinished);
 }
 
-/** Returns the index of the page to which a fragment such as #scene-3 or #task-even-split leads, or -1. */
+/** Returns the index of the page to which a fragment such as #scene-3, #task-ID or #question-ID leads, or -1. */
 export function findPageByHash(pages: readonly Page[], hash: string): number {
   return pages.findIndex(
-    ({ anchors, tasks, retired }) =>
+    ({ anchors, tasks, questions, retired }) =>
       anchors.some((n) => hash === `#scene-${n}`) ||
+      questions.some((id) => hash === `#question-${id}`) ||
       [...tasks, ...retired].some((id) => hash === `#task-${id}`),
   );
 }

@@ -37,7 +37,7 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
     for (const q of lesson.questions)
       cards[`${name}/${q.id}`] = {
         title,
-        href: href(lang, page),
+        href: href(lang, `${page}#question-${q.id}`),
         question: buildQuestion(q.id, q.prompt, q.choices),
       };
 

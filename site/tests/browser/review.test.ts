@@ -3,8 +3,15 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type { Question } from '../../src/lesson/scenarios.ts';
-import { decodeProgress, emptyProgress, encodeProgress } from '../../src/progress/progress.ts';
+import {
+  decodeProgress,
+  emptyProgress,
+  encodeProgress,
+  type ReviewState,
+} from '../../src/progress/progress.ts';
+import { readLesson } from '../unit/course.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';
+import { PHONE } from './pages.ts';
 
 let site: Site;
 before(async () => {
@@ -33,6 +40,46 @@ test('solved questions are due for review, and an answer postpones them', async 
   await page.waitForSelector('[data-left="0"]'); // no question is due again today
   assert.deepEqual(errors, []);
   await page.close();
+});
+
+test('a wrong choice gets the cross, and “Look it up” shows the question in its lesson', async (t) => {
+  const own = await openSite({ serviceWorkers: 'block', viewport: PHONE });
+  t.after(() => own.close());
+
+  // A lesson hides the question while the task above it is unsolved, and otherwise has a long text above it.
+  const lesson = '10-divergence';
+  const question = '[data-question=may-it-be-dropped]';
+  const tasks = readLesson(lesson).tasks.map((task) => task.id);
+  for (const solvedTasks of [[], tasks]) {
+    const { page, errors } = await openEmpty(own);
+    const done = new Set(['may-it-be-dropped', ...solvedTasks].map((id) => `${lesson}/${id}`));
+    // The tasks have passed all their reviews, so only the question is due.
+    const answered = Object.fromEntries(
+      solvedTasks.map((id): [string, ReviewState] => [`${lesson}/${id}`, ['2027-01-01', 4]]),
+    );
+    await page.evaluate(
+      (p) => {
+        localStorage.clear();
+        localStorage.setItem('raftlab-progress', p);
+      },
+      encodeProgress({ ...emptyProgress(), done, answered }),
+    );
+
+    await page.goto(`${own.url}review/`);
+    await page.locator(`${question} .choice:not([data-correct]) input`).first().check();
+    assert.match(await page.innerText('.choice.wrong label'), /✗/);
+    assert.doesNotMatch(await page.innerText('.choice.wrong .why'), /✗/);
+
+    await page.getByRole('link', { name: 'Look it up' }).click();
+    await page.waitForSelector('.lesson-stage .node');
+    await page.waitForFunction((selector) => {
+      const prompt = document.querySelector(`${selector} legend`)!.getBoundingClientRect();
+      const pane = document.querySelector('.lesson > .text')!.getBoundingClientRect();
+      return prompt.height > 0 && prompt.top >= pane.top - 1 && prompt.bottom <= pane.bottom + 1;
+    }, question);
+    assert.deepEqual(errors, []);
+    await page.close();
+  }
 });
 
 test('a tab that stays open overnight asks the questions of the new day', async (t) => {
