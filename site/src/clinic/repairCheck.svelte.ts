@@ -85,7 +85,10 @@ export class RepairCheck {
     } catch (e) {
       if (!signal.aborted) throw e;
     } finally {
-      if (!signal.aborted) this.stop();
+      if (!signal.aborted) {
+        this.stop();
+        this.workbench.showResult();
+      }
     }
   }
 
@@ -106,7 +109,6 @@ export class RepairCheck {
 
     const repaired = !verdict.failed;
     this.result = { ...this.runToPlay(verdict, program, ownTest), verdict, workerPool, repaired };
-    this.workbench.showResult();
     return repaired;
   }
 
