@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { beforeEach, test } from 'node:test';
-import type { Locator } from 'playwright-core';
 import { GRADE } from '../tools.ts';
 import { captureDownload } from './browser.ts';
 import {
@@ -20,6 +19,7 @@ import {
   waitForNewRun,
 } from './coding.ts';
 import { button, cli, page } from './coding-page.ts';
+import { assertInView } from './inView.ts';
 
 beforeEach(() => page.locator('.live .node').first().waitFor());
 
@@ -27,17 +27,6 @@ const leader = () => page.locator('.node.leader');
 const activeLine = () => page.locator('.cm-activeLine').innerText();
 /** The statement that records a vote in PART_1, a correct leader election. Tests plant bugs by replacing it. */
 const VOTE = 'rf.votedFor = args.Candidate';
-
-/** Asserts that an element is visible without scrolling. */
-async function assertInView(what: Locator): Promise<void> {
-  const share = await what.evaluate(
-    (e) =>
-      new Promise<number>((done) =>
-        new IntersectionObserver(([seen]) => done(seen!.intersectionRatio)).observe(e),
-      ),
-  );
-  assert.ok(share > 0.95, `${share} of ${what} is in view`);
-}
 
 /** Enters correct election code, crashes the first leader, and pauses when the next leader is elected. */
 async function replaceTheLeader(): Promise<void> {
@@ -195,6 +184,13 @@ test('the best example fits on the screen, at the moment that its text describes
 
   const seconds = Number(/([\d.]+) s/.exec(await page.innerText('.finding'))![1]);
   assert.ok(Math.abs(Number.parseFloat(await page.locator('.clock').innerText()) - 1000 * seconds) < 1);
+
+  // The run leaves the cluster pane with its results, and returns with them.
+  const shownTest = page.locator('.live [data-test="election/initial"]');
+  await page.locator('.runbar select.what').selectOption('all');
+  await shownTest.waitFor({ state: 'detached' });
+  await page.locator('.runbar select.what').selectOption('part');
+  await shownTest.waitFor();
 });
 
 test('a result has the count, the cause and one button, and folds the rest', async () => {

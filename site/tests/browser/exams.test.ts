@@ -9,7 +9,7 @@ import { loadExercises } from '../../src/steps/load.ts';
 import { fromZip, toZip } from '../../src/workbench/folder.ts';
 import { findAxeViolations } from './accessibility.ts';
 import { captureDownload, type Site } from './browser.ts';
-import { exercisePage } from './steps.ts';
+import { assertLogHas, exercisePage } from './steps.ts';
 import { openWarmSite } from './warm.ts';
 
 const exerciseSet = await loadExercises('en', true);
@@ -226,13 +226,19 @@ test('the finale runs the last tests while the learner plays, and then congratul
 test('the finale leads to a mistake in the steps’ code, and records no pass', async () => {
   const { finale } = exerciseSet;
   const own = solvedFolder(exerciseSet, exerciseSet.steps.length);
-  own['raft/election.go'] = own['raft/election.go']!.replace('rf.currentTerm == term', 'true');
+  const alwaysTrue = 'func() bool { println("my print"); return true }()';
+  own['raft/election.go'] = own['raft/election.go']!.replace('rf.currentTerm == term', alwaysTrue);
   await openFinaleAfterRewrite(own);
   await finaleTestsAre('failed');
   await page.getByRole('heading', { name: finale.failing }).waitFor();
   assert.equal(await page.getByText(finale.unproven).count(), 2, 'at the top, and next to the course’s zip');
   assert.equal(await page.locator('.stops option', { hasText: /✓ \d+\./ }).count(), 0);
   assert.deepEqual(await findAxeViolations(page), []);
+
+  await assertLogHas(page, 'my print');
+  // The next visit knows only the verdict, and has to run the tests again for their log.
+  await page.reload();
+  await assertLogHas(page, 'my print');
 
   await steps.press('Find the mistake');
   await page.locator('.failed[data-step="7"]').waitFor();

@@ -21,7 +21,7 @@ import { memoryStorage } from '../unit/memoryStorage.ts';
 import { findAxeViolations } from './accessibility.ts';
 import { openSite, type Site } from './browser.ts';
 import { readFolder, stepTo, TOOLCHAIN } from './coding.ts';
-import { exercisePage, recordFirstMovement } from './steps.ts';
+import { assertLogHas, exercisePage, recordFirstMovement } from './steps.ts';
 import { openWarmSite } from './warm.ts';
 
 test('a build without solutions contains none', async () => {
@@ -304,6 +304,7 @@ describe('a learner on a laptop', () => {
       await page.locator('.late').innerText(),
       /Step 7 isn’t finished after all.*timer should run on/s,
     );
+    await assertLogHas(page, 'timer should run on');
     assert.equal(await ticks.count(), 0);
 
     await page

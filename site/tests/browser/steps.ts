@@ -10,6 +10,14 @@ export const FINAL_VERDICT = '.stepper:not(:has(.earlier-tests)) :is(.passed, .f
 /** A solution of the first exercise. */
 export const STEP_1 = 'rf.currentTerm++\nrf.role = candidate\nrf.votedFor = rf.me\nrf.votes = 1';
 
+/** Opens the whole log below a failure, waits for a line with the text, and closes the log again. */
+export async function assertLogHas(page: Page, text: string): Promise<void> {
+  await page.locator('.desk .card, .explained').getByRole('button', { name: 'Whole log' }).click();
+  await page.locator('dialog[open]').getByRole('searchbox').fill(text);
+  await page.locator('dialog[open] .cm-line', { hasText: text }).first().waitFor();
+  await page.locator('dialog[open]').getByRole('button', { name: 'Close' }).click();
+}
+
 export function exercisePage(page: Page) {
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
   const menu = () => page.getByLabel('Drafts and files').click();
