@@ -201,13 +201,31 @@ func (t *Tree) addAdvice(p Problem) Problem {
 			"The grader replaces package %s with its own version. Keep your additions in another package.",
 			"评分器会把包 %s 换成自己的版本。请把你添加的内容放在别的包里。", name)
 	}
-	p.Advice = cmp.Or(t.referenceAdvice(msg), t.code.folder.replacedAdvice(p), p.Advice)
+	p.Advice = cmp.Or(t.referenceAdvice(msg), t.code.lonePackageAdvice(msg), t.code.folder.replacedAdvice(p), p.Advice)
 	if m := needsGo.FindStringSubmatch(msg); m != nil && t.code.layout.loweredGo == nil {
 		p.Advice = i18n.Sprintf(
 			"go.mod says go %s. To use this feature, change it to: go 1.%s",
 			"go.mod 里写的是 go %s。要使用这个特性，请改成：go 1.%s", t.GoLine, m[1])
 	}
 	return p
+}
+
+// missingFromKit matches the compiler's errors for a name, a field or a method that the framework lacks. Its group is
+// the package's name, such as "raftapi" in "unknown field Term in struct literal of type raftapi.ApplyMsg".
+var missingFromKit = regexp.MustCompile(
+	`(?:^undefined: |^unknown field .* of type |undefined \(type \*?)(?:"[^"]*/)?(labrpc|labgob|raftapi|tester)\d*"?\.`)
+
+// lonePackageAdvice explains an error that occurs if a package such as src/raft1 is graded without the checkout around
+// it, and so without the student's changes to the framework. For other errors, it returns the zero value.
+func (c *checker) lonePackageAdvice(msg string) i18n.Text {
+	m := missingFromKit.FindStringSubmatch(msg)
+	if m == nil || c.layout.edition.GoMod != "" || c.kitPaths[m[1]] == "" || c.studentCopy(c.kitPaths[m[1]]) != nil {
+		return i18n.Text{}
+	}
+	return i18n.Sprintf(
+		"Your package %s is not among these files, so the grader uses the original. "+
+			"If you have changed that package, test your whole checkout instead of this folder.",
+		"这些文件里没有你的包 %s，所以评分器使用了原版。如果你改过这个包，请测试整个仓库，而不只是这个文件夹。", m[1])
 }
 
 var undefinedMember = regexp.MustCompile(`^undefined: (\w+)\.[A-Z]\w*$`)
