@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -22,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
 // A member is a file in an archive. The body of a symbolic link is its target.
@@ -270,64 +273,73 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 	}
 }
 
+// A refusedArchive is a case in testdata/refused_archives.json. The website's tests pack the same cases, and expect the
+// same reasons from the page.
+type refusedArchive struct {
+	Name    string
+	Only    string // "zip" or "tar.gz", if the case doesn't apply to both
+	Members []struct {
+		Name, Body string
+		Repeat     int // the number of repetitions of Body; 0 means 1
+		Count      int // the number of such files, whose names have a counter instead of %d; 0 means 1
+	}
+	Damage  string // a key of damages, or ""
+	Verdict verdict.Verdict
+	Reason  i18n.Text // a part of the reason
+}
+
+// damages changes an archive's bytes in place, and returns them.
+var damages = map[string]func(b []byte) []byte{
+	"":    func(b []byte) []byte { return b },
+	"cut": func(b []byte) []byte { return b[:len(b)/2] },
+	// The offsets are those of fields in the record that ends a zip, and in an entry of its directory.
+	"count":    func(b []byte) []byte { b[len(b)-12]++; b[len(b)-14]++; return b },
+	"password": func(b []byte) []byte { b[bytes.Index(b, []byte("PK\x01\x02"))+8] |= 1; return b },
+	"checksum": func(b []byte) []byte { b[bytes.Index(b, []byte("PK\x01\x02"))+16] ^= 1; return b },
+}
+
+func (c refusedArchive) members() (all []member) {
+	for _, m := range c.Members {
+		body := strings.Repeat(m.Body, max(m.Repeat, 1))
+		for i := range max(m.Count, 1) {
+			all = append(all, member{name: strings.Replace(m.Name, "%d", strconv.Itoa(i), 1), body: body})
+		}
+	}
+	return all
+}
+
 // Malicious archives, and archives that different programs would unpack differently, are rejected with a reason.
 func TestUnsafeArchivesAreRejected(t *testing.T) {
 	tier.Long(t) // it packs and unpacks very large archives
-	many := make([]member, intake.MaxEntries+1)
-	for i := range many {
-		many[i] = member{name: fmt.Sprintf("f%d.txt", i)}
+	var cases []refusedArchive
+	if err := json.Unmarshal([]byte(readFile(t, "testdata/refused_archives.json")), &cases); err != nil {
+		t.Fatal(err)
 	}
+	for _, c := range cases {
+		for kind, pack := range map[string]func(testing.TB, ...member) []byte{"zip": zipped, "tar.gz": tarred} {
+			if c.Only != "" && c.Only != kind {
+				continue
+			}
+			_, err := intake.Unpack(kind, damages[c.Damage](pack(t, c.members()...)))
+			r, ok := errors.AsType[*verdict.Rejection](err)
+			if !ok {
+				t.Errorf("%s as %s: got the error %v, want a *Rejection", c.Name, kind, err)
+			} else if r.Verdict != c.Verdict ||
+				!strings.Contains(r.Reason.En, c.Reason.En) || !strings.Contains(r.Reason.Zh, c.Reason.Zh) {
+				t.Errorf("%s as %s: got %s: %q, want %s: %q", c.Name, kind, r.Verdict,
+					[]string{r.Reason.En, r.Reason.Zh}, c.Verdict, []string{c.Reason.En, c.Reason.Zh})
+			}
+		}
+	}
+
 	zeros := strings.Repeat("\x00", 1<<20)
 	var bomb []member
 	for i := range intake.MaxUnpacked>>20 + 1 {
 		bomb = append(bomb, member{name: fmt.Sprintf("b%d.bin", i), body: zeros})
 	}
-	var code []member
-	for i := range 33 { // 33 MiB of Go files in total
-		code = append(code, member{name: fmt.Sprintf("c%d.go", i), body: zeros})
-	}
-
 	ok := member{"raft/raft.go", "package raft\n", 0}
-	for _, c := range []struct {
-		name    string
-		members []member
-		want    verdict.Verdict
-		reason  string
-	}{
-		{"up and out", []member{{"../../etc/passwd", "x", 0}}, verdict.Unreadable, "points outside"},
-		{"up in the middle", []member{{"a/../../b.go", "x", 0}}, verdict.Unreadable, "points outside"},
-		{"absolute", []member{{"/etc/cron.d/x.go", "x", 0}}, verdict.Unreadable, "points outside"},
-		{"drive", []member{{"C:/x.go", "x", 0}}, verdict.Unreadable, "drive letter"},
-		{"backslash", []member{{`raft\..\..\x.go`, "x", 0}}, verdict.Unreadable, "points outside"},
-		{"network path", []member{{`\\host\x.go`, "x", 0}}, verdict.Unreadable, "points outside"},
-		{"both separators", []member{ok, {`raft\raft.go`, "x", 0}}, verdict.Unreadable, "two files"},
-		{"newline", []member{{"a\nb.go", "x", 0}}, verdict.Unreadable, "control characters"},
-		{"escape", []member{{"\x1b[2Ja.go", "x", 0}}, verdict.Unreadable, "control characters"},
-		{"twice", []member{ok, ok}, verdict.Unreadable, "two files"},
-		{"file and folder", []member{{"raft", "x", 0}, ok}, verdict.Unreadable, "a file and a folder"},
-		{"long", []member{{strings.Repeat("a", 600) + ".go", "x", 0}}, verdict.Unreadable, "longer than"},
-		{"deep", []member{{strings.Repeat("a/", 40) + "x.go", "x", 0}}, verdict.Unreadable, "longer than"},
-		{"many", many, verdict.TooBig, "more than 10000 files"},
-		{"much code", code, verdict.TooBig, "Go files have more than"},
-	} {
-		for kind, b := range map[string][]byte{"zip": zipped(t, c.members...), "tar.gz": tarred(t, c.members...)} {
-			_, err := intake.Unpack(kind, b)
-			var rejection *verdict.Rejection
-			if !errors.As(err, &rejection) || rejection.Verdict != c.want || !strings.Contains(rejection.Reason.En, c.reason) {
-				t.Errorf("%s as %s: %v, expected %s: %s", c.name, kind, err, c.want, c.reason)
-			}
-		}
-	}
 
-	_, err := intake.Unpack("tar.gz", tarred(t, bomb...))
 	var rejection *verdict.Rejection
-	if !errors.As(err, &rejection) {
-		t.Errorf("a bomb as tar.gz: got the error %v, want a *Rejection", err)
-	} else if want := "unpacks to more"; rejection.Verdict != verdict.TooBig || !strings.Contains(rejection.Reason.En, want) {
-		t.Errorf("a bomb as tar.gz: Verdict = %q and Reason = %q, want %q and a reason with %q",
-			rejection.Verdict, rejection.Reason, verdict.TooBig, want)
-	}
-
 	var bombs []member // each archive unpacks to less than MaxUnpacked, but together they exceed it
 	for i := range 3 {
 		bombs = append(bombs, member{fmt.Sprintf("%d.tar.gz", i), string(tarred(t, bomb[:len(bomb)/2]...)), 0})
