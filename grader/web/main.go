@@ -14,13 +14,10 @@ import (
 	"fmt"
 	"go/format"
 	"go/scanner"
-	"io/fs"
 	"maps"
 	"regexp"
 	"slices"
 	"syscall/js"
-
-	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
@@ -256,15 +253,6 @@ func (a *app) prepare(files map[string]string, lab, raft string) error {
 	a.tree, err = submission.Prepare(submission.Source{Files: fsys, Dir: ".", GoVersion: a.lib.Go,
 		Lab: l.Submission(), OnReference: grader.Raft(raft).IsReference(), ModCache: modulesDir})
 	return err
-}
-
-// toFS returns a file system with the given contents by path.
-func toFS(files map[string]string) (fs.FS, error) {
-	var archive txtar.Archive
-	for name, data := range files {
-		archive.Files = append(archive.Files, txtar.File{Name: name, Data: []byte(data)})
-	}
-	return txtar.FS(&archive)
 }
 
 // check implements the JavaScript function check(files, lab, raft). It validates and type-checks a folder without

@@ -2,6 +2,7 @@
   // Shows a line of the tested code in its file. The student changes the code in their own editor.
   import type { Lang } from '../base/lang.ts';
   import { mountReader } from '../workbench/editor.ts';
+  import { toShownText } from '../workbench/fileContents.ts';
   import SideDialog from '../workbench/SideDialog.svelte';
   import { checkoutMessages } from './messages.ts';
 
@@ -24,6 +25,6 @@
   {onclose}
 >
   {#if text !== undefined}
-    <div {@attach (box) => mountReader(box, file, text, line)}></div>
+    <div {@attach (box) => mountReader(box, file, toShownText(text), line)}></div>
   {/if}
 </SideDialog>

@@ -2,7 +2,7 @@
 import type { Lang } from '../base/lang.ts';
 import type { FolderErrorCode } from '../workbench/folder.ts';
 import { codeMessages } from '../workbench/messages.ts';
-import { MAX_ARCHIVE_MIB, MAX_SOURCE_MIB } from './read.ts';
+import { MAX_SOURCE_MIB } from './read.ts';
 
 const en = {
   reading: 'Reading your files',
@@ -37,14 +37,12 @@ const en = {
   noLab: 'Choose a folder that contains exactly one whole checkout. MapReduce is not supported.',
   unreadable: 'Your files could not be read. They may have been moved or deleted. Choose them again.',
   loadFailed: (file: string) => `${file} could not be downloaded.`,
+  chooseFolderInstead: 'Choose your checkout’s folder instead.',
   rejected: {
-    'not-a-zip':
-      'This file is not a .zip or .tar.gz archive, or it is damaged. Choose your checkout’s folder.',
     'too-many': 'There are too many files here for one checkout. Choose only the folder of your labs.',
-    'too-large': `This is too large. The limits are ${MAX_SOURCE_MIB} MiB of Go code, and ${MAX_ARCHIVE_MIB} MiB for an archive. Choose only the folder of your labs.`,
+    'too-large': `This is too large. The limit is ${MAX_SOURCE_MIB} MiB of Go code. Choose only the folder of your labs.`,
     'no-go': 'There are no Go files here. Choose the folder that contains your checkout.',
-    'bad-name': 'A path in this archive leads outside of it. Choose your checkout’s folder instead.',
-  } satisfies Record<FolderErrorCode, string>,
+  } satisfies Record<Exclude<FolderErrorCode, 'bad-name'>, string>,
 };
 
 const zh: typeof en = {
@@ -80,12 +78,11 @@ const zh: typeof en = {
   noLab: '请选择恰好包含一份完整课程代码的文件夹。不支持 MapReduce。',
   unreadable: '无法读取你的文件，它们可能已被移动或删除。请重新选择。',
   loadFailed: (file) => `无法下载 ${file}。`,
+  chooseFolderInstead: '请改为选择代码所在的文件夹。',
   rejected: {
-    'not-a-zip': '这个文件不是 .zip 或 .tar.gz 压缩包，或者已经损坏。请选择代码所在的文件夹。',
     'too-many': '这里的文件太多，不像是一份课程代码。请只选择实验所在的文件夹。',
-    'too-large': `内容太大。Go 代码最多 ${MAX_SOURCE_MIB} MiB，压缩包最多 ${MAX_ARCHIVE_MIB} MiB。请只选择实验所在的文件夹。`,
+    'too-large': `内容太大。Go 代码最多 ${MAX_SOURCE_MIB} MiB。请只选择实验所在的文件夹。`,
     'no-go': '这里没有 Go 文件。请选择代码所在的文件夹。',
-    'bad-name': '压缩包里有路径指向压缩包之外。请改为选择代码所在的文件夹。',
   },
 };
 

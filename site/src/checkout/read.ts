@@ -1,21 +1,14 @@
 // Reads the Go code of a checkout, and the files that this code names, such as config.json. Nothing else is opened or
-// unpacked. The limits only protect the page. The grader applies its own, and decides which files a server gets.
-import { unpackTar } from 'modern-tar';
+// unpacked. The limits in this file only protect the page. The grader applies its own, and decides which files a server
+// gets. Files that aren't text reach it unchanged (see workbench/fileContents.ts).
 import type { Files } from '../grader/api.ts';
-import {
-  FolderError,
-  isIgnoredName,
-  isText,
-  isVisible,
-  MAX_DATA_SIZE,
-  namedIn,
-  topFolder,
-  unzipText,
-} from '../workbench/folder.ts';
+import { isIgnoredName, isVisible } from '../workbench/archiveRules.ts';
+import { readContents } from '../workbench/fileContents.ts';
+import { FolderError, MAX_DATA_SIZE, namedIn, topFolder } from '../workbench/folder.ts';
+import { readArchive } from './archive.ts';
 import type { Source } from './source.ts';
 
 export const MAX_SOURCE_MIB = 32;
-export const MAX_ARCHIVE_MIB = 512;
 export const MAX_SOURCE_FILES = 5000;
 /** This limit quickly ends the search in a folder that was chosen by mistake, such as the home folder. */
 export const MAX_FOLDERS = 2000;
@@ -26,7 +19,7 @@ const BUILD_INPUT = /\.go$|(^|\/)(go\.mod|go\.work|vendor\/modules\.txt)$/;
 /** A Selection chooses the files of one pass over the checkout. */
 interface Selection {
   /** Is called with the path of each file, before the file is opened. */
-  wants(path: string): boolean;
+  wants(path: string, isLink?: boolean): boolean;
   /** Is called with the size of each wanted file, before the file is read. */
   fits(size: number): boolean;
 }
@@ -38,8 +31,8 @@ class CodeSelection implements Selection {
   private files = 0;
   private bytes = 0;
 
-  wants(path: string): boolean {
-    if (BUILD_INPUT.test(path) && isVisible(path)) {
+  wants(path: string, isLink = false): boolean {
+    if ((isLink || BUILD_INPUT.test(path)) && isVisible(path)) {
       if (++this.files > MAX_SOURCE_FILES) throw new FolderError('too-many');
       return true;
     }
@@ -54,7 +47,10 @@ class CodeSelection implements Selection {
   }
 }
 
-/** Returns the checkout's files, sorted by path. Throws a FolderError if there is no Go code, or too much. */
+/**
+ * Returns the checkout's files, sorted by path. Throws a FolderError if there is no Go code, or too much, and an
+ * ArchiveError for an archive that `grade` refuses.
+ */
 export async function readCheckout(source: Source): Promise<Files> {
   const selection = new CodeSelection();
   const code = await readSource(source, selection);
@@ -89,15 +85,16 @@ async function readData(source: Source, paths: string[], code: Files): Promise<F
     room -= size;
     return true;
   };
-  const read = await readSource(source, { wants: (path) => named.has(path), fits });
-  for (const [path, text] of Object.entries(read)) data[path] = isText(text) ? text : '';
-  return data;
+  return { ...data, ...(await readSource(source, { wants: (path) => named.has(path), fits })) };
 }
 
 async function readSource(source: Source, selection: Selection): Promise<Files> {
   switch (source.kind) {
     case 'archive':
-      return readArchive(source.file, selection);
+      return readArchive(
+        source.file,
+        (path, size, isLink) => selection.wants(path, isLink) && selection.fits(size),
+      );
     case 'handle':
       return readFiles(await findFiles(listHandle(source.folder), selection), selection);
     case 'entry':
@@ -168,59 +165,6 @@ async function readFiles(found: FoundFile[], selection: Selection): Promise<File
   const opened = await Promise.all(found.map(async ({ path, open }) => ({ path, file: await open() })));
   const fitting = opened.filter(({ file }) => selection.fits(file.size));
   return Object.fromEntries(
-    await Promise.all(fitting.map(async ({ path, file }) => [path, await file.text()])),
+    await Promise.all(fitting.map(async ({ path, file }) => [path, await readContents(file)])),
   );
-}
-
-// Archives
-
-const ZIP_MAGIC = '80,75';
-const GZIP_MAGIC = '31,139';
-
-type Accept = (name: string, size: number) => boolean;
-
-/** Normalizes a name in an archive. Some Windows tools write backslashes, and tar often starts names with "./". */
-const cleanPath = (name: string): string =>
-  name
-    .split(/[\\/]/)
-    .filter((element) => element !== '' && element !== '.')
-    .join('/');
-
-async function readArchive(file: File, selection: Selection): Promise<Files> {
-  if (file.size > MAX_ARCHIVE_MIB << 20) throw new FolderError('too-large');
-
-  const accept: Accept = (name, size) => {
-    const path = cleanPath(name);
-    if (path.split('/').includes('..')) throw new FolderError('bad-name');
-    return selection.wants(path) && selection.fits(size);
-  };
-
-  const files = await unpack(file, accept);
-  return Object.fromEntries(Object.entries(files).map(([name, text]) => [cleanPath(name), text]));
-}
-
-async function unpack(file: File, accept: Accept): Promise<Files> {
-  switch (new Uint8Array(await file.slice(0, 2).arrayBuffer()).join()) {
-    case ZIP_MAGIC:
-      return unzipText(new Uint8Array(await file.arrayBuffer()), accept);
-    case GZIP_MAGIC:
-      return untarText(file.stream().pipeThrough(new DecompressionStream('gzip')), accept);
-    default:
-      // Safari turns a downloaded .tar.gz into a .tar.
-      return untarText(file.stream(), accept);
-  }
-}
-
-async function untarText(tar: ReadableStream<Uint8Array>, accept: Accept): Promise<Files> {
-  try {
-    const entries = await unpackTar(tar, {
-      strict: true,
-      filter: ({ type, name, size }) => type === 'file' && accept(name, size),
-    });
-    return Object.fromEntries(
-      entries.map(({ header, data }) => [header.name, new TextDecoder().decode(data)]),
-    );
-  } catch (e) {
-    throw e instanceof FolderError ? e : new FolderError('not-a-zip');
-  }
 }

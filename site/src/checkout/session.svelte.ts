@@ -16,8 +16,10 @@ import type { GraderWorker } from '../grader/grader.ts';
 import { missingBrowserFeatures, type ProgressCallback } from '../grader/load.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import { sameFiles } from '../storage/files.ts';
+import { ArchiveError } from '../workbench/archiveRules.ts';
 import { FolderError } from '../workbench/folder.ts';
 import { Grading } from '../workbench/grading.svelte.ts';
+import { describeImportError } from '../workbench/importErrors.ts';
 import { standingOf } from '../workbench/subject.ts';
 import { hasOutcome, type TestRow, testRows } from '../workbench/testRows.ts';
 import { type TestSelection, type Verdict, WorkerPool } from '../workbench/workerPool.ts';
@@ -417,7 +419,9 @@ export class CheckoutSession {
     const { m } = this;
     if (e instanceof CancelledError || (e instanceof LoadError && e.needsReload)) return;
 
-    if (e instanceof FolderError) this.error = { text: m.rejected[e.code] };
+    if (e instanceof FolderError && e.code !== 'bad-name') this.error = { text: m.rejected[e.code] };
+    else if (e instanceof ArchiveError)
+      this.error = { text: describeImportError(e, this.lang), details: [m.chooseFolderInstead] };
     else if (e instanceof LoadError) this.error = { text: m.loadFailed(e.file), canRetry: true };
     else if (e instanceof DOMException) this.error = { text: m.unreadable, details: [e.message] };
     else {

@@ -10,6 +10,7 @@
 // trace already contains all events of the run, and needs no replay.
 //
 // All functions take and return fragments without the leading "#".
+import { decodeText } from '../base/decodeText.ts';
 
 export interface SharedScript {
   /** The ENGINE_VERSION of the website that created the link. */
@@ -61,14 +62,13 @@ export async function decodeLink(fragment: string): Promise<SharedScript | null>
   const [, engine, hash, data] = fragment.split('.');
   if (!engine || !hash || !data || !/^[0-9a-f]{16}$/.test(hash)) throw new LinkError('broken');
 
-  let script: string;
+  let script: string | undefined;
   try {
-    script = new TextDecoder('utf-8', { fatal: true }).decode(
-      await transformBytes(fromBase64(data), new DecompressionStream('deflate-raw')),
-    );
+    script = decodeText(await transformBytes(fromBase64(data), new DecompressionStream('deflate-raw')));
   } catch {
-    throw new LinkError('broken');
+    // Data that can't be decompressed causes the same LinkError as bytes that aren't text.
   }
+  if (script === undefined) throw new LinkError('broken');
   return { engine, hash, script };
 }
 
@@ -88,7 +88,7 @@ export async function decodeCodeLink(fragment: string): Promise<Record<string, s
   if (!bytes) return null;
 
   try {
-    const files = Object.entries(JSON.parse(new TextDecoder().decode(bytes)) as object);
+    const files = Object.entries(JSON.parse(decodeText(bytes) ?? '') as object);
     if (files.every(([, text]) => typeof text === 'string')) return Object.fromEntries(files);
   } catch {
     // Invalid JSON causes the same LinkError as JSON of the wrong shape.

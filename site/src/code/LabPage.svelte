@@ -15,7 +15,7 @@
   import { announce } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import { readSetting, writeSetting } from '../base/settings.ts';
-  import type { Edit, Files, Lab, Opening } from '../grader/api.ts';
+  import type { Edit, Files, Lab, Opening, Problem } from '../grader/api.ts';
   import { backupMessages } from '../progress/backupMessages.ts';
   import { isBackupFile, openBackup } from '../progress/openBackup.ts';
   import { saveBackup } from '../progress/saveBackup.ts';
@@ -39,8 +39,12 @@
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
   import EditorPane from '../workbench/EditorPane.svelte';
+  import { readContents } from '../workbench/fileContents.ts';
   import { FolderError, MAX_SIZE, validateFolder } from '../workbench/folder.ts';
   import Icon from '../workbench/Icon.svelte';
+  import { describeImportError } from '../workbench/importErrors.ts';
+  import { importMessages } from '../workbench/importMessages.ts';
+  import { keepText } from '../workbench/keepText.ts';
   import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
   import {
@@ -508,15 +512,49 @@
     if (!isRunnable) showError(m.zipLacksProgram);
   }
 
+  /** Returns the grader's problems with a folder that an import would produce. */
+  async function checkImport(files: Files): Promise<Problem[]> {
+    const name = availableLabs(files, packages).includes(chosenLab) ? chosenLab : 'raft';
+    const usesReference = chosenRaft === 'reference' && name !== 'raft' && packages[name]!.includes('raft');
+    return (await downloads.loaded).check(files, name, usesReference ? 'reference' : '');
+  }
+
+  function withLeftOut(summary: string, leftOut: string[]): string {
+    if (leftOut.length === 0) return summary;
+    return [summary, importMessages(lang).leftOut(leftOut)].join(lang === 'zh' ? '' : ' ');
+  }
+
   async function importZip(zip: Files): Promise<void> {
     await project.refresh();
+    const placed = placeLooseFiles(project.files, zip, pageLab);
+    const { files: texts, leftOut } = await keepText(placed, () =>
+      checkImport(importLabs(project.files, placed, skeletonHashes)),
+    );
     if (!(await keepOrAsk(() => project.snapshot, 'import', lang))) return;
 
     const { files } = project;
-    const merged = importLabs(files, placeLooseFiles(files, zip, pageLab), skeletonHashes);
+    const merged = importLabs(files, texts, skeletonHashes);
     const titles = changedLabs(files, merged).map((name) => LAB_TITLES[name]![lang]);
     const summary = titles.length > 0 ? m.imported(titles) : m.importedNoLab;
-    showFolder(merged, mixesModules(files, zip) ? m.importedOtherModule : summary);
+    showFolder(merged, withLeftOut(mixesModules(files, texts) ? m.importedOtherModule : summary, leftOut));
+  }
+
+  /** Adds Go files to the packages that they declare. */
+  async function importGoFiles(picked: File[]): Promise<void> {
+    const goFiles: Files = {};
+    for (const f of picked) {
+      if (f.size > MAX_SIZE) throw new FolderError('too-large');
+      const code = await readContents(f);
+      goFiles[pathForImport(project.files, f.name, code, pageLab)] = code;
+    }
+    validateFolder(goFiles);
+
+    const { files: texts, leftOut } = await keepText(goFiles, () =>
+      checkImport({ ...project.files, ...goFiles }),
+    );
+    const count = Object.keys(texts).length;
+    if (count === 0) return showError(importMessages(lang).leftOut(leftOut));
+    await changeFolder('import', (files) => ({ ...files, ...texts }), withLeftOut(m.opened(count), leftOut));
   }
 
   /** Adopts a backup's code. Its labs go through this page, whose latest edits may not be stored yet. */
@@ -562,20 +600,9 @@
 
       if (single && first.name.endsWith('.zip')) return await importZip(await openZip(first));
 
-      const goFiles: Files = {};
-      for (const f of picked.filter(({ name }) => name.endsWith('.go'))) {
-        if (f.size > MAX_SIZE) throw new FolderError('too-large');
-        const code = await f.text();
-        goFiles[pathForImport(project.files, f.name, code, pageLab)] = code;
-      }
-      validateFolder(goFiles);
-      await changeFolder(
-        'import',
-        (files) => ({ ...files, ...goFiles }),
-        m.opened(Object.keys(goFiles).length),
-      );
+      await importGoFiles(picked.filter(({ name }) => name.endsWith('.go')));
     } catch (e) {
-      showError(e instanceof FolderError ? m.trouble[e.code] : String(e));
+      showError(describeImportError(e, lang));
     }
   }
 

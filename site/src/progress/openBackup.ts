@@ -1,3 +1,4 @@
+import { decodeText, withoutByteOrderMark } from '../base/decodeText.ts';
 import type { Lang } from '../base/lang.ts';
 import { type AllCode, findReplaced, replacingSnapshots, withoutScopes } from '../storage/allCode.ts';
 import { readEditTime, recordEdit } from '../storage/editTimes.ts';
@@ -24,7 +25,9 @@ export async function openBackup(
   let backup: Backup;
   try {
     if (file.size > MAX_BACKUP_SIZE) throw new ProgressError('foreign');
-    backup = decodeBackup(await file.text());
+    const text = decodeText(new Uint8Array(await file.arrayBuffer()));
+    if (text === undefined) throw new ProgressError('damaged');
+    backup = decodeBackup(withoutByteOrderMark(text));
   } catch (e) {
     return { text: m[e instanceof ProgressError ? e.code : 'unreadable'](file.name), bad: true };
   }

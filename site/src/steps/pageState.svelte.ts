@@ -34,6 +34,9 @@ import { readActiveIndex } from '../storage/draftStore.ts';
 import { saveVersion } from '../storage/versions.ts';
 import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError } from '../workbench/folder.ts';
+import { describeImportError } from '../workbench/importErrors.ts';
+import { importMessages } from '../workbench/importMessages.ts';
+import { keepText } from '../workbench/keepText.ts';
 import { keepRun, type ResultRecorder } from '../workbench/keepVersion.ts';
 import { codeMessages } from '../workbench/messages.ts';
 import { standingOf } from '../workbench/subject.ts';
@@ -569,14 +572,18 @@ export class ExercisePageState implements CheckedPage {
   /** Imports a zip as a new draft, and opens the exercise at which the zip was saved. */
   private async openZip(zip: File): Promise<void> {
     try {
-      const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = await openZip(zip);
+      const imported = await openZip(zip);
+      const check = async () => (await this.workbench.downloads.loaded).check(imported, 'raft', '');
+      const { files: texts, leftOut } = await keepText(imported, check);
+      const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = texts;
       this.addDraft(
         files,
         this.items.find((s) => s.exerciseNumber === Number(savedNumber)) ?? this.item,
         'import',
       );
+      if (leftOut.length > 0) this.notice = importMessages(this.lang).leftOut(leftOut);
     } catch (e) {
-      this.notice = e instanceof FolderError ? codeMessages(this.lang).trouble[e.code] : String(e);
+      this.notice = describeImportError(e, this.lang);
     }
   }
 

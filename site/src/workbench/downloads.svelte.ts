@@ -28,6 +28,11 @@ export class Downloads {
   compilerReady = $state(false);
   /** Whether the warm-up build is running. That build lets the browser optimize the compiler's WebAssembly early. */
   warming = $state(false);
+  private onLoaded!: (workerPool: WorkerPool) => void;
+  /** Resolves when the first download is complete, which may take retries. */
+  readonly loaded = new Promise<WorkerPool>((resolve) => {
+    this.onLoaded = resolve;
+  });
   private compilerRequested = false;
   private readonly m: () => CodeMessages;
 
@@ -52,6 +57,7 @@ export class Downloads {
         this.fetching = { what: 'editor', done, total };
       });
       this.fetching = undefined;
+      this.onLoaded(this.workerPool);
       await onReady(this.workerPool);
 
       // The compiler is large, so phones download it only when it is needed.

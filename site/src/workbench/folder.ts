@@ -1,7 +1,9 @@
 // Imports and exports the learner's files as zip archives, and checks imported files against the grader's limits.
 
-import { strFromU8, strToU8, unzipSync, type Zippable, zipSync } from 'fflate';
+import { strToU8, type Zippable, zipSync } from 'fflate';
 import type { Files } from '../grader/api.ts';
+import { isVisible } from './archiveRules.ts';
+import { unzip } from './unzip.ts';
 
 /** The maximum total size of a folder's text, in bytes. The grader has the same limit for Go files. */
 export const MAX_SIZE = 4 << 20;
@@ -16,7 +18,7 @@ export const isProvidedFile = (name: string): boolean =>
   );
 
 /** The reason why an import was rejected. messages.ts has a text for each code. */
-export type FolderErrorCode = 'not-a-zip' | 'too-many' | 'too-large' | 'no-go' | 'bad-name';
+export type FolderErrorCode = 'too-many' | 'too-large' | 'no-go' | 'bad-name';
 
 export class FolderError extends Error {
   readonly code: FolderErrorCode;
@@ -26,14 +28,10 @@ export class FolderError extends Error {
   }
 }
 
-/** Reports whether a file or folder with this name never holds the learner's work, such as ".git". */
-export const isIgnoredName = (name: string): boolean =>
-  name === 'node_modules' || name === '__MACOSX' || name.startsWith('.');
-
-export const isVisible = (path: string): boolean => !path.split('/').some(isIgnoredName);
-
-/** Matches the files that a zip's import always includes: Go source, go.mod and text documents. */
-const ALWAYS_IMPORTED = /\.(go|md|txt)$|(^|\/)go\.mod$/;
+/** Matches the files that a zip's import always includes: Go source, go.mod, go.work and text documents. */
+const ALWAYS_IMPORTED = /\.(go|md|txt)$|(^|\/)go\.(mod|work)$/;
+/** Matches the sources in other languages, which the grader must see to refuse them. */
+const OTHER_SOURCE = /\.(s|S|sx|c|m|cc|cpp|cxx|f|F|for|f90|swig|swigcxx|syso)$/;
 
 /**
  * Returns a test for the files that the Go code may name in a string or in a //go:embed. The test errs on the generous
@@ -47,9 +45,6 @@ export function namedIn(files: Files): (path: string) => boolean {
   }
   return (path) => names.has(path.slice(path.lastIndexOf('/') + 1));
 }
-
-/** Reports whether a file was decoded without loss. The pages can't pass binary files to the grader. */
-export const isText = (decoded: string): boolean => !decoded.includes('\uFFFD');
 
 /** Reports whether a path is relative, not too long, and free of ".." and of characters that Windows forbids. */
 export function isValidPath(path: string): boolean {
@@ -77,19 +72,26 @@ export function stripTopFolder(files: Files): Files {
 
 /** Checks imported files, and returns them without an enclosing folder. Throws a FolderError if they are invalid. */
 export function validateFolder(files: Files): Files {
-  const names = Object.keys(files);
-  if (names.length > MAX_FILES) throw new FolderError('too-many');
-  if (names.some((n) => !isValidPath(n))) throw new FolderError('bad-name');
-  if (!names.some((n) => n.endsWith('.go'))) throw new FolderError('no-go');
-  if (Object.values(files).reduce((n, t) => n + t.length, 0) > MAX_SIZE) throw new FolderError('too-large');
+  if (!Object.keys(files).every(isValidPath)) throw new FolderError('bad-name');
+  checkLimits(files);
   return stripTopFolder(files);
 }
 
-/** Unpacks and validates a zip. Throws a FolderError if it can't be imported. */
+function checkLimits(files: Files): void {
+  const names = Object.keys(files);
+  if (names.length > MAX_FILES) throw new FolderError('too-many');
+  if (!names.some((n) => n.endsWith('.go'))) throw new FolderError('no-go');
+  if (Object.values(files).reduce((n, t) => n + t.length, 0) > MAX_SIZE) throw new FolderError('too-large');
+}
+
+/**
+ * Unpacks a zip, and returns its files without an enclosing folder. Some may not be text (see fileContents.ts). Throws
+ * an ArchiveError or a FolderError if the zip can't be imported.
+ */
 export function fromZip(bytes: Uint8Array): Files {
   let total = 0;
-  const files = unzipText(bytes, (path, size) => {
-    if (!isVisible(path) || !ALWAYS_IMPORTED.test(path)) return false;
+  const files = unzip(bytes, (path, size, isLink) => {
+    if (!isVisible(path) || !(isLink || ALWAYS_IMPORTED.test(path) || OTHER_SOURCE.test(path))) return false;
     total += size;
     if (total > MAX_SIZE) throw new FolderError('too-large');
     return true;
@@ -99,34 +101,17 @@ export function fromZip(bytes: Uint8Array): Files {
   const isNamed = namedIn(files);
   const top = topFolder(files);
   let count = Object.keys(files).length;
-  const data = unzipText(bytes, (path, size) => {
-    const isData =
-      !(path in files) && path.startsWith(top) && isVisible(path) && isValidPath(path) && isNamed(path);
+  const data = unzip(bytes, (path, size) => {
+    const isData = !(path in files) && path.startsWith(top) && isVisible(path) && isNamed(path);
     if (!isData || count >= MAX_FILES || size > Math.min(MAX_DATA_SIZE, MAX_SIZE - total)) return false;
     count++;
     total += size;
     return true;
   });
-  for (const [path, text] of Object.entries(data)) files[path] = isText(text) ? text : '';
-  return validateFolder(files);
-}
 
-/**
- * Unpacks the files of a zip that `accept` selects. That callback gets each file's declared size before the file is
- * decompressed, and may throw a FolderError.
- */
-export function unzipText(bytes: Uint8Array, accept: (path: string, size: number) => boolean): Files {
-  const files: Files = {};
-  let unpacked: Record<string, Uint8Array>;
-  try {
-    unpacked = unzipSync(bytes, { filter: (f) => !f.name.endsWith('/') && accept(f.name, f.originalSize) });
-  } catch (e) {
-    if (e instanceof FolderError) throw e;
-    throw new FolderError('not-a-zip');
-  }
-
-  for (const [name, data] of Object.entries(unpacked)) files[name] = strFromU8(data);
-  return files;
+  const all = { ...files, ...data };
+  checkLimits(all);
+  return stripTopFolder(all);
 }
 
 /** Packs the files into a zip, which the `grade` command accepts. */

@@ -180,7 +180,6 @@ const en = {
   otherTab: (copies: string) => `Another tab has changed the same text. Its version is kept here: ${copies}.`,
   /** The reasons for rejecting an import, by FolderErrorCode. */
   trouble: {
-    'not-a-zip': 'This is not a valid zip file.',
     'too-many': 'The folder exceeds the limit of 200 files.',
     'too-large': 'The files exceed the limit of 4 MiB.',
     'no-go': 'No .go file was found.',
@@ -357,7 +356,6 @@ const zh: CodeMessages = {
   newerPage: '另一个标签页打开了本站的新版本，所以这个标签页不再保存你的改动。请重新加载页面来查看你的文件。',
   otherTab: (copies) => `另一个标签页也改了同一段文字。它的版本保存在：${copies}。`,
   trouble: {
-    'not-a-zip': '这不是有效的 zip 文件。',
     'too-many': '文件数超过了 200 个的上限。',
     'too-large': '文件总大小超过了 4 MiB 的上限。',
     'no-go': '没有找到 .go 文件。',

@@ -3,9 +3,8 @@ import { download } from '../base/download.ts';
 import type { Files } from '../grader/api.ts';
 import { withTodaysGo } from '../storage/goMod.stored.ts';
 import { type RealCluster, withCluster, withoutCluster } from '../storage/realCluster.ts';
-import { FolderError, fromZip, toZip } from './folder.ts';
-
-const MAX_ZIP_SIZE = 64 << 20;
+import { checkArchiveSize } from './archiveRules.ts';
+import { fromZip, toZip } from './folder.ts';
 
 /** Returns undefined if the download fails, because a learner must be able to save and open their code even then. */
 async function loadCluster(): Promise<RealCluster | undefined> {
@@ -24,9 +23,9 @@ export async function saveZip(name: string, files: Files): Promise<boolean> {
   return runnable !== undefined;
 }
 
-/** Returns the folder in a zip. Throws a FolderError if it can't be imported. */
+/** Returns the folder in a zip, or throws, as fromZip does. Pass the files through keepText before you store them. */
 export async function openZip(zip: File): Promise<Files> {
-  if (zip.size > MAX_ZIP_SIZE) throw new FolderError('too-large');
+  checkArchiveSize(zip);
   const files = fromZip(new Uint8Array(await zip.arrayBuffer()));
   const cluster = await loadCluster();
   return cluster ? withoutCluster(files, cluster) : files;

@@ -469,7 +469,7 @@ test('unusable input is rejected without the grader', async (t) => {
 
   for (const [message, ...paths] of [
     ['no Go files', notes],
-    ['not a .zip', `${notes}/notes.txt`],
+    ['not a zip', `${notes}/notes.txt`],
     ['too large', folderWithLargeFiles({}, ['big.go'])],
     ['too many files', cli.folder(manyFolders)],
     ['Drop one folder', notes, `${notes}/notes.txt`],

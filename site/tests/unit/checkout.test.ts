@@ -6,6 +6,7 @@ import { packTar } from 'modern-tar';
 import { MAX_SOURCE_FILES, readCheckout } from '../../src/checkout/read.ts';
 import { splitAtLinks } from '../../src/checkout/reportLinks.ts';
 import type { Files } from '../../src/grader/api.ts';
+import { ArchiveError } from '../../src/workbench/archiveRules.ts';
 import { toZip } from '../../src/workbench/folder.ts';
 
 const CODE = {
@@ -13,7 +14,7 @@ const CODE = {
   'src/go.mod': 'module 6.5840',
   'src/raft/raft.go': 'package raft // 领导者',
   'src/vendor/modules.txt': '',
-  [`src/${'long/'.repeat(60)}path.go`]: 'package long',
+  [`src/${'a-long-name/'.repeat(25)}path.go`]: 'package long',
 };
 const CLUTTER = { '.git/a.go': 'x', 'src/book.txt': 'x', 'src/raft/._raft.go': 'x', '__MACOSX/a.go': 'x' };
 /** The grader learns the names of the visible files that aren't read. */
@@ -36,20 +37,17 @@ for (const [format, pack] of Object.entries(FORMATS)) {
     }
   });
 
-  test(`a ${format} yields the small text files and the folders that the code names`, async () => {
-    const code =
-      'package raft\n//go:embed words.txt\nvar a = []string{"conf/a.json", "big", "binary", ".env", "logs"}';
-    const named = { 'raft/raft.go': code, 'raft/conf/a.json': '{}', 'raft/words.txt': 'x' };
+  test(`a ${format} yields the small files and the folders that the code names`, async () => {
+    const code = 'package raft\n//go:embed words.txt\nvar a = []string{"conf/a.json", "big", ".env", "logs"}';
+    const named = { 'raft/raft.go': code, 'raft/conf/a.json': '{}', 'raft/words.txt': '\uFFFD' };
     const others = {
       'raft/big': 'x'.repeat(2 << 20),
-      'raft/binary': '\uFFFD',
       'raft/.env': 'x',
       'raft/logs/.x': 'x',
     };
     assert.deepEqual(await read(await pack({ ...named, ...others })), {
       ...named,
       'raft/big': '',
-      'raft/binary': '',
       'raft/logs/.keep': '',
     });
   });
@@ -59,13 +57,13 @@ for (const [format, pack] of Object.entries(FORMATS)) {
     for (let length = 64; length < whole.length; length += 64) {
       await read(whole.subarray(0, length)).then(
         (files) => assert.deepEqual(files, READ, `${length} bytes`),
-        (e) => assert.equal(e.code, 'not-a-zip', `${length} bytes`),
+        (e) => assert.ok(e instanceof ArchiveError, `${length} bytes`),
       );
     }
   });
 
   test(`a ${format} with a path that leaves it is rejected`, async () => {
-    await assert.rejects(read(await pack({ '../a.go': '' })), { code: 'bad-name' });
+    await assert.rejects(read(await pack({ '../a.go': '' })), { code: 'outside' });
   });
 }
 

@@ -179,10 +179,7 @@ describe('folders', () => {
   });
 
   it('an invalid folder is refused with its reason', () => {
-    assert.equal(
-      errorCodeOf(() => fromZip(new TextEncoder().encode('no zip'))),
-      'not-a-zip',
-    );
+    assert.throws(() => fromZip(new TextEncoder().encode('no zip')), { code: 'not-a-zip' });
     assert.equal(
       errorCodeOf(() => fromZip(toZip({ 'README.md': 'x' }))),
       'no-go',

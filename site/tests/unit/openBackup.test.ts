@@ -64,3 +64,15 @@ test('cancelling keeps the browser’s code, draft and settings, and adds the re
   assert.match(notice, /Not imported: Labs, Clinic case 4\./);
   assert.doesNotMatch(notice, /replaced|current code/);
 });
+
+test('a backup may have a byte order mark, but one that is not UTF-8 changes nothing', async () => {
+  fakeBrowser();
+  const text = encodeBackup({ progress: emptyProgress(), code: codeOf('// é'), saved: 1 });
+  const openBytes = (bytes: Buffer) =>
+    openBackup('en', new File([new Uint8Array(bytes)], 'b.json'), [], adoptCode);
+
+  assert.match((await openBytes(Buffer.from(text, 'latin1'))).text, /^b\.json is damaged/);
+  assert.equal((await collectCode()).code.labs, null);
+  await openBytes(Buffer.from(`\uFEFF${text}`));
+  assert.deepEqual((await collectCode()).code.labs, codeOf('// é').labs);
+});
