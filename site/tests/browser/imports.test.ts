@@ -96,5 +96,5 @@ test('the checkout page reports a file in GBK as the terminal does', async (t) =
   appendFileSync(`${dir}/src/raft1/raft.go`, GBK_COMMENT);
 
   await drop(page, dir);
-  assert.match(await runPart(page, '3A'), /src\/raft1\/raft\.go:6:4.*not encoded as UTF-8.*iconv/s);
+  assert.match(await runPart(page, '3A'), /src\/raft1\/raft\.go:6:6.*not encoded as UTF-8.*iconv/s);
 });
