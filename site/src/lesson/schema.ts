@@ -234,7 +234,7 @@ export type Prediction = z.infer<typeof prediction>;
 const scenarioOverride = scenario.extend({ from: z.string().regex(/^[a-z0-9-]+(:[1-9]\d*)?$/) }).partial();
 export type ScenarioOverride = z.infer<typeof scenarioOverride>;
 
-/** Maps parts of the cluster to their expected state, such as {"S1 S2": "follower, term 1"}. Only tests read it. */
+/** Maps parts of the cluster to their expected state, such as {"S1 S2": "follower, term 1"}. See claims.ts. */
 export const assertions = z.record(nonEmpty, nonEmpty);
 
 /** One sentence of a story, which is a narrated animation. The sentence's text is in the lesson's Markdown. */
@@ -283,6 +283,8 @@ const task = z
     won: z.strictObject({ title: textSchema, text: textSchema }),
     scenario: scenarioOverride.optional(),
     goal,
+    /** The picture that `won` and the text after the task describe. The player stops on it (taskEnding.ts). */
+    ends: assertions.refine((claims) => Object.keys(claims).length > 0, 'expected a claim'),
     solution: z.array(nonEmpty).min(1),
     mistakes: z.array(mistake).optional(),
   })

@@ -41,6 +41,7 @@ import {
 import type { Scenario } from './schema.ts';
 import { hasControl, settingOf } from './settingScales.ts';
 import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
+import { findEnding } from './taskEnding.ts';
 
 /** A solution must reach its goal within this time after its last action. */
 const SOLUTION_TIMEOUT_NS = 15e9;
@@ -103,7 +104,7 @@ class LessonState {
   rewound = $state(false);
   /** Whether a goal without a checklist timed out and returned to its first subgoal. */
   goalRestarted = $state(false);
-  /** Whether the current run reached the task's goal, either through the learner or through "Show me". */
+  /** Whether the current run reached the task's goal and its last picture, through the learner or through "Show me". */
   goalReached = $state(false);
   /** The index of the choice that the learner predicted, by task ID. */
   predictions = $state.raw<ReadonlyMap<string, number>>(new Map());
@@ -154,7 +155,7 @@ class LessonState {
   private seenActionCount = 0;
   /** Whether updateHelp paused the cluster because the solution's next action is due. */
   private pausedForHelp = false;
-  /** The value of shownRecords when the goal was reached. */
+  /** The number of records up to the task's last picture. */
   private recordsAtGoal = 0;
   /** The number of actions, including the setup, when the goal was reached. */
   private actionsAtGoal = 0;
@@ -488,7 +489,7 @@ class LessonState {
     this.stuck = false;
 
     if (!this.helpRequested && !this.helpedTasks.has(task.id)) return '';
-    if (this.goal?.isWaiting || this.mistake?.final) return '';
+    if (this.goal?.isWaiting || this.goal?.solved || this.mistake?.final) return '';
 
     // If the learner swapped two actions of the checklist, swap them in the solution too.
     const actions = solutionActions(task).map(({ at, line }) => {
@@ -592,8 +593,8 @@ class LessonState {
   }
 
   /**
-   * Checks the run up to the playback position, updates the state that the task displays, and saves the progress if
-   * the task is solved. Pass `forked` as true if the run's history changed, so that the check starts from the
+   * Checks the run up to the playback position, updates the state that the task displays, and ends the task if it
+   * is solved. Pass `forked` as true if the run's history changed, so that the check starts from the
    * beginning.
    */
   private checkGoal(session: LiveSession, task: Task, forked: boolean): void {
@@ -608,9 +609,14 @@ class LessonState {
     const to = Math.min(this.shownRecords, model.count);
     if (to < this.checkedRecords) return;
     this.feedChecker(this.goal, session, to);
-    this.goal.advanceTo(Math.min(this.shownTime, model.end));
+    const now = Math.min(this.shownTime, model.end);
+    this.goal.advanceTo(now);
 
-    const completed = this.goal.completedSubgoals;
+    // The last item stays open until the cluster shows the task's last picture.
+    const { solvedAt } = this.goal;
+    const isEnding = solvedAt !== null && !this.goalReached;
+    const ending = isEnding ? findEnding(task.ends, model, solvedAt, now) : null;
+    const completed = this.goal.completedSubgoals - (isEnding && ending === null ? 1 : 0);
     const advanced = completed > this.completedSubgoals;
     if (completed !== this.completedSubgoals)
       this.goalRestarted = !advanced && !startOver && !this.goal.isChecklist;
@@ -629,18 +635,26 @@ class LessonState {
     this.waitProgress =
       end - from >= LONG_WAIT_NS ? { done: Math.max(0, this.shownTime - from), all: end - from, end } : null;
 
-    if (!this.goal.solved || this.goalReached) return;
+    if (ending !== null) this.endTask(session, task, ending);
+  }
+
+  /** Stops the player at the time of the task's last picture, and saves the progress. */
+  private endTask(session: LiveSession, task: Task, time: number): void {
+    const { model } = session;
     this.goalReached = true;
-    this.recordsAtGoal = this.shownRecords;
-    this.actionsAtGoal = this.setupActionCount + this.goal.actionCount;
+    this.recordsAtGoal = model.countAt(time);
+    this.actionsAtGoal = this.setupActionCount + this.goal!.actionCount;
     this.playing = false;
+    // Playback advances in jumps, so it may be past that time, or in the middle of its records.
+    this.playerControls?.pauseAt(time);
     if (this.showingSolution) {
       this.watchedTasks = new Set([...this.watchedTasks, task.id]);
       return;
     }
 
     const lines = session.actions.slice(this.setupActionCount).map((d) => d.line);
-    this.solutions = new Map([...this.solutions, [task.id, scoreLearnerSolution(task, lines, model, to)]]);
+    const solution = scoreLearnerSolution(task, lines, model, this.recordsAtGoal);
+    this.solutions = new Map([...this.solutions, [task.id, solution]]);
     // markDone also stores today's date, so that the review page can ask for the task's prediction again later. A
     // challenge has no prediction, so it is saved without a date.
     if (task.challenge) storedProgress.mergeProgress({ done: new Set([`${this.name}/${task.id}`]) });
@@ -696,7 +710,7 @@ class LessonState {
 
       // The goal may be reached some time after the last action. Run on in slices of 100 ms, and then pause.
       const end = session.model.end + SOLUTION_TIMEOUT_NS;
-      while (!this.goal?.solved && session.model.end < end) await target.runTo(session.model.end + 1e8);
+      while (!this.goalReached && session.model.end < end) await target.runTo(session.model.end + 1e8);
       this.playing = false;
     } catch (e) {
       if (e !== SOLUTION_CANCELED && !(e instanceof ActionError)) throw e;

@@ -4,6 +4,7 @@ import { globSync } from 'node:fs';
 import { test } from 'node:test';
 import { ARTICLE_SECTIONS, buildFigure, type Figure, type Telling } from '../../src/lesson/article.ts';
 import { parseArticle, ruleOffAnchor, sentencesOf } from '../../src/lesson/articleText.ts';
+import { findFalseClaims } from '../../src/lesson/claims.ts';
 import { drawScenery, layOutScenario } from '../../src/lesson/drawings.ts';
 import { planSegments, totalDuration } from '../../src/lesson/storyTiming.ts';
 import { playerMessages } from '../../src/player/messages.ts';
@@ -13,7 +14,7 @@ import { ROW } from '../../src/player/stageLayout.ts';
 import { alignedIndexes, alignLog } from '../../src/player/stageLog.ts';
 import { nodeNamesIn, readLabFile, readLesson } from './course.ts';
 import { Engine, root } from './engine.ts';
-import { findFalseClaims, type Recording, recordScenario } from './storyClaims.ts';
+import { type Recording, recordScenario } from './storyClaims.ts';
 
 const WORDS_PER_MINUTE = 150;
 const engine = await Engine.load();

@@ -145,7 +145,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
     for (const habit of [HASTY, SLOW]) {
       const learner = await open();
       await followList(learner, habit);
-      assert.ok(learner.goal.solved, `${JSON.stringify(habit)}: ${learner.report}`);
+      await learner.assertSolved();
     }
   });
 
@@ -192,7 +192,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
 
         // No mistake was reported, so the rest of the checklist must still solve the task.
         await followList(learner, HASTY);
-        assert.ok(goal.solved, learner.report);
+        await learner.assertSolved();
       }
     }
   });
@@ -206,6 +206,22 @@ for (const { name, lesson, task } of CHECKLISTS) {
     }
   });
 }
+
+// After a story, the diagram zooms out to keep the story in view. Each idle second would shrink what the task compares.
+test('a task that is compared with its story in the space-time diagram is shorter than the story', async () => {
+  const comparisons = CHECKLISTS.filter(({ lesson, task }) => {
+    const script = lesson.scripts?.[task.scenario?.from ?? ''];
+    return script?.story && scenarioOf(lesson, task).view === 'spacetime';
+  });
+  assert.ok(comparisons.length > 0);
+
+  for (const { name, lesson, task } of comparisons) {
+    const learner = await SimulatedLearner.open(engine, lesson, task);
+    const storyEnd = learner.now;
+    await followList(learner, SLOW);
+    assert.ok((await learner.runToEnding()) < 2 * storyEnd, name);
+  }
+});
 
 /** Reports whether a straight line can separate the sides of a partition in a cluster view of this size. */
 function isDrawable(
@@ -318,8 +334,8 @@ for (const { name, task } of TASKS) {
 test('the challenge of lesson 14 takes any two commands', async () => {
   const { task } = TASKS.find((t) => t.name === '14-membership: challenge')!;
   const actions = task.solution.map((a) => a.replace(/ [ab]$/, ' hello'));
-  const { goal, report } = await playTask('14-membership: challenge', actions);
-  assert.ok(goal.solved, report);
+  const learner = await playTask('14-membership: challenge', actions);
+  await learner.assertSolved();
 });
 
 /** Runs that solve their task, although they do two actions in the other order than the checklist. */
@@ -338,8 +354,8 @@ const OTHER_ORDERS: [string, string[]][] = [
 
 for (const [name, actions] of OTHER_ORDERS) {
   test(`${name}: equivalent actions work in either order`, async () => {
-    const { goal, report } = await playTask(name, actions);
-    assert.ok(goal.solved, report);
+    const learner = await playTask(name, actions);
+    await learner.assertSolved();
   });
 }
 
@@ -353,8 +369,8 @@ test('an action that works in either order counts only once', async () => {
 
 test('lost messages solve the challenge of lesson 7 too, so its success message names no cause', async () => {
   const { task } = TASKS.find((t) => t.name === '07-timeouts: challenge')!;
-  const { goal, report } = await playTask('07-timeouts: challenge', ['2000 set loss 0.9']);
-  assert.ok(goal.solved, report);
+  const learner = await playTask('07-timeouts: challenge', ['2000 set loss 0.9']);
+  await learner.assertSolved();
   assert.doesNotMatch(`${task.won.title.en} ${task.won.text.en}`, /slow|arrive|lost/i);
 });
 
@@ -371,7 +387,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
       const learner = await SimulatedLearner.open(engine, lesson, task);
       await learner.act(line);
       await followList(learner, SLOW);
-      assert.ok(learner.goal.solved, learner.report);
+      await learner.assertSolved();
     }
   });
 }

@@ -1,8 +1,10 @@
 // Simulates a learner who works on a lesson's task, without a browser. As on the website, a GoalChecker receives the
 // learner's actions and the simulator's records, and decides whether the task is solved.
+import assert from 'node:assert/strict';
 import { ActionError } from '../../src/cluster/api.ts';
 import { type ActionTarget, createModel, parseScript, runActions } from '../../src/cluster/session.ts';
 import { resolveRoles } from '../../src/interactive/suggestedAction.ts';
+import { findFalseClaimsAt } from '../../src/lesson/claims.ts';
 import { GoalChecker } from '../../src/lesson/goals.ts';
 import { initialTaskScenario } from '../../src/lesson/initialScenario.ts';
 import {
@@ -12,6 +14,7 @@ import {
   scriptOf,
   type Task,
 } from '../../src/lesson/scenarios.ts';
+import { findEnding } from '../../src/lesson/taskEnding.ts';
 import type { Model } from '../../src/player/model.ts';
 import { startTask } from './course.ts';
 import type { Engine } from './engine.ts';
@@ -27,10 +30,12 @@ export class SimulatedLearner implements ActionTarget {
    */
   readonly done: { line: string; step: number }[] = [];
   private readonly engine: Engine;
+  private readonly task: Task;
 
   private constructor(engine: Engine, lesson: Lesson, task: Task) {
     const script = parseScript(scriptOf(scenarioOf(lesson, task)));
     this.engine = engine;
+    this.task = task;
     this.goal = new GoalChecker(
       task.goal,
       script,
@@ -115,6 +120,22 @@ export class SimulatedLearner implements ActionTarget {
     const end = this.now + limitMs * MS;
     while (!goal.solved && !goal.mistake?.final && !goal.currentSubgoal!.do && this.now < end)
       await this.runTo(this.now + 10 * MS);
+  }
+
+  /** Runs a solved task until the player would stop, and returns that time. */
+  async runToEnding(): Promise<number> {
+    for (;;) {
+      const ending = findEnding(this.task.ends, this.model, this.goal.solvedAt!, this.now);
+      if (ending !== null) return ending;
+      await this.runTo(this.now + 250 * MS);
+    }
+  }
+
+  /** Asserts that the task is solved, and that the player stops on the picture that the task states. */
+  async assertSolved(): Promise<void> {
+    assert.ok(this.goal.solved, this.report);
+    const falseClaims = findFalseClaimsAt(this.task.ends, this.model, await this.runToEnding());
+    assert.deepEqual(falseClaims, [], `${this.report}\n${falseClaims.join('\n')}`);
   }
 
   private listen(): void {

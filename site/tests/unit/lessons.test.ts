@@ -1,4 +1,5 @@
-// Checks that each task of each lesson is solved by its reference solution, and not by waiting alone.
+// Checks that each task of each lesson is solved by its reference solution, and not by waiting alone. Each
+// solution must end on the picture that the task states.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
@@ -27,7 +28,7 @@ for (const { name, lesson, task } of TASKS) {
   const solve = async (learner: SimulatedLearner, late: number): Promise<void> => {
     await learner.play(task.solution, late);
     await learner.waitForGoal(15_000);
-    assert.ok(learner.goal.solved, learner.report);
+    await learner.assertSolved();
   };
 
   test(name, async () => {

@@ -1,11 +1,12 @@
 // Tests the cards that lessons draw next to the nodes to show state such as a vote, a session or a lease.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { findFalseClaims } from '../../src/lesson/claims.ts';
 import type { NodeCardKind } from '../../src/lesson/schema.ts';
 import { ServiceState } from '../../src/lesson/serviceState.ts';
 import { Kind } from '../../src/player/trace.ts';
 import { Engine } from './engine.ts';
-import { findFalseClaims, type Recording, recordScenario } from './storyClaims.ts';
+import { type Recording, recordScenario } from './storyClaims.ts';
 
 const engine = await Engine.load();
 // The election timeout is a whole day, so that only a `timeOut` action starts an election.

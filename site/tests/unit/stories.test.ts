@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scoreReferenceSolution } from '../../src/lesson/challengeScore.ts';
+import { findFalseClaims } from '../../src/lesson/claims.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
 import { buildPages, findPageByHash, findResumePage, parseSections } from '../../src/lesson/pages.ts';
 import {
@@ -17,7 +18,7 @@ import {
 import { planSegments, totalDuration, virtualTimeAfter } from '../../src/lesson/storyTiming.ts';
 import { nodeNamesIn, readLabFile, readLesson } from './course.ts';
 import { Engine } from './engine.ts';
-import { findFalseClaims, recordScenario } from './storyClaims.ts';
+import { recordScenario } from './storyClaims.ts';
 
 const engine = await Engine.load();
 const names = lessonNames() as string[];
