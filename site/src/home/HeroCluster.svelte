@@ -12,7 +12,7 @@
   import { decodeRaftMessage } from '../player/raftMessage.ts';
   import ServerIcon from '../player/ServerIcon.svelte';
   import StageLog from '../player/StageLog.svelte';
-  import { SMALL_RADIUS } from '../player/stageLayout.ts';
+  import { SMALL } from '../player/stageLayout.ts';
   import { layOutLog } from '../player/stageLog.ts';
   import type { Frame } from './heroAnimation.ts';
   import { heroMessages } from './messages.ts';
@@ -98,9 +98,9 @@
         <g opacity={node.up ? 1 : 0.45}>
           <StageLog
             m={playerText}
-            row={layOutLog(playerText, node, 0, LOG_WIDTH, true)}
+            row={layOutLog(playerText, node, 0, LOG_WIDTH, SMALL)}
             commit={node.commit}
-            radius={SMALL_RADIUS}
+            radius={SMALL.radius}
           />
         </g>
       </g>

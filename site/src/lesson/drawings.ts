@@ -46,12 +46,13 @@ function layOutNodes(
   if (script[0] === 'kind decider') return arrangeStage('hub', servers, clients, cuts, view);
   if (script[0] === 'kind lock') return arrangeStage('facing', servers, clients, cuts, view);
   if (drawing === 'rows') return arrangeStage('rows', servers, clients, cuts, view);
-  const keepsRing = view.width < COMPACT_WIDTH;
-  if (drawing !== 'clients') return computeStageLayout(servers, clients, cuts, { ...view, keepsRing }, true);
+  const isPhoneLesson = view.width < COMPACT_WIDTH;
+  if (isPhoneLesson || drawing !== 'clients')
+    return computeStageLayout(servers, clients, cuts, { ...view, isPhoneLesson }, true);
 
   // In a laptop's window, the large ring has to shrink to make room for clients. A magnified small one reads better.
   const k = Math.max(1, Math.min(1.4, view.height / 370, view.width / 380));
-  const smaller = { width: view.width / k, height: view.height / k, inset: view.inset / k, keepsRing };
+  const smaller = { width: view.width / k, height: view.height / k, inset: view.inset / k };
   const layout = computeStageLayout(servers, clients, cuts, smaller, true);
   return { ...layout, zoom: k * layout.zoom };
 }

@@ -284,7 +284,7 @@ const task = z
     scenario: scenarioOverride.optional(),
     goal,
     /** The picture that `won` and the text after the task describe. The player stops on it (taskEnding.ts). */
-    ends: assertions.refine((claims) => Object.keys(claims).length > 0, 'expected a claim'),
+    ends: assertions.default({}),
     solution: z.array(nonEmpty).min(1),
     mistakes: z.array(mistake).optional(),
   })

@@ -40,7 +40,7 @@
   import { getStage, type Spotlight } from './stage.ts';
   import { onActivationKey, onSyntheticClick, StageGestures } from './stageGestures.svelte.ts';
   import { placeLabels } from './stageLabels.ts';
-  import { computeStageLayout, fitNote, ROW } from './stageLayout.ts';
+  import { computeStageLayout, fitNote, ROW, stageSizes } from './stageLayout.ts';
   import { alignedIndexes, alignLog, describeLog, layOutLog } from './stageLog.ts';
   import { talliesOf } from './tallies.ts';
   import { Kind, Role } from './trace.ts';
@@ -163,7 +163,7 @@
       return {
         row: aligned
           ? alignLog(m, n, through, alignedIndexes(cluster.nodes, layout.logWidth))
-          : layOutLog(m, n, through, layout.logWidth, layout.radius < 25, lit),
+          : layOutLog(m, n, through, layout.logWidth, stageSizes(layout.radius), lit),
         aligned,
         commit: shownCommit(n),
         radius: layout.radius,

@@ -1,7 +1,7 @@
 <script lang="ts">
   // The "Logs" tab of the details panel: a table with one row per server and one column per log index. The rows are
   // grouped by network partition.
-  import { formatEntry, nodeName } from './describe.ts';
+  import { localEntryText, nodeName } from './describe.ts';
   import { termColour, termTextColour } from './format.ts';
   import { findSides } from './layout.ts';
   import type { PlayerMessages } from './messages.ts';
@@ -95,7 +95,7 @@
                   {#if e?.term === 0}
                     <span class="gone" title={m.unread}>?</span>
                   {:else if e}
-                    {const command = $derived(formatEntry(e.data) || '∅')}
+                    {const command = $derived(localEntryText(m, model, e.data) || '∅')}
                     {const committed = $derived(index <= shownCommit(n))}
                     {const applied = $derived(n.up && index <= n.applied)}
                     {const followed = $derived(follow?.index === index && follow.term === e.term)}
@@ -110,7 +110,7 @@
                         : committed
                           ? m.entryCommitted
                           : m.entryOpen}"
-                      title={m.entry(index, e.term, formatEntry(e.data))}
+                      title={m.entry(index, e.term, localEntryText(m, model, e.data))}
                       onclick={() => onfollow(followed ? null : { index, term: e.term })}
                     >
                       <b>{command}</b> <span>{m.termShort(e.term)}</span>

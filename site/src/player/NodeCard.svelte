@@ -3,7 +3,7 @@
   // vote.
   import type { Box } from './geometry.ts';
   import type { CardLine } from './model.ts';
-  import { CARD } from './stageLabels.ts';
+  import { CARD, cardLabelSize } from './stageLabels.ts';
 
   interface Props {
     lines: CardLine[];
@@ -24,7 +24,7 @@
       {#if bar}
         <rect class="bar" y="36" width={bar * (width - 2 * CARD.padding)} height="3" />
       {/if}
-      <text class="label" y="16">{label}</text>
+      <text class="label" y="16" font-size={cardLabelSize(scale)}>{label}</text>
       <text class="value" y="33">{value}</text>
     </g>
   {/each}
@@ -43,7 +43,6 @@
   }
   .label {
     fill: var(--quiet);
-    font-size: 13px;
   }
   .value {
     fill: var(--ink);

@@ -37,6 +37,8 @@
   const isCandidate = $derived(n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate));
   const showsTimer = $derived(hasElectionTimer(n) && !(isCandidate && simple));
   const crashed = $derived(!n.up && n.incarnation > 0 && !simple);
+  /** The baseline of the name, if the term stands below it. The smallest icon needs both a little higher. */
+  const nameY = $derived((isLeader ? 8 : 2) - (r < 20 ? 2 : 0));
 
   /**
    * Returns the width of the first `count` tallies, measured in dots. A tally has one dot per server, followed by a
@@ -81,17 +83,17 @@
   {/if}
   <text
     class="name"
-    y={crashed ? (small ? -2 : -1) : n.term > 0 && n.up ? (isLeader ? 8 : 2) : 7}
+    y={crashed ? (small ? -2 : -1) : n.term > 0 && n.up ? nameY : 7}
     style:font-size="{small ? 15 : 20}px"
   >
     {name}
   </text>
   {#if n.term > 0 && n.up}
-    <text class="term" y={(isLeader ? 8 : 2) + (small ? 12 : 15)} style:font-size="{small ? 10.5 : 13.5}px">
+    <text class="term" y={nameY + (small ? 12 : 15)} style:font-size="{small ? 11 : 13.5}px">
       {m.termShort(n.term)}
     </text>
   {:else if crashed}
-    <text class="crashed" y={small ? 8.5 : 14} style:font-size="{small ? 8.5 : r < 30 ? 11.5 : 13}px">
+    <text class="crashed" y={small ? 10 : 14} style:font-size="{r < 30 ? 11 : 13}px">
       {m.crashed}
     </text>
   {/if}
@@ -178,8 +180,13 @@
   .down text {
     fill: var(--quiet);
   }
+  /* The word is wider than a small icon, so its outline interrupts the circle. */
   .down .crashed {
     fill: var(--ink);
+    paint-order: stroke;
+    stroke: var(--plate);
+    stroke-width: 4;
+    stroke-linejoin: round;
   }
   .yes {
     fill: var(--t);

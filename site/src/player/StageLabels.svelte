@@ -43,7 +43,7 @@
       <text
         x={width / 2}
         y={LABEL.padding + (k + 0.78) * LABEL.lineHeight}
-        font-size={lineSize(kind, k)}
+        font-size={lineSize(kind, k, scale)}
         {@attach (text: SVGTextElement) => fitLine(text, width)}
       >
         {line}

@@ -89,14 +89,14 @@
       {/if}
       <!-- A cell's width is an estimate. In a wide font, a long command would run into the next cell. -->
       <text
-        y={height * (c.kind === 'earlier' ? 0.65 : 0.5)}
+        y={height * (c.kind === 'earlier' ? 0.65 : small ? 0.45 : 0.5)}
         textLength={c.text.length > 8 ? c.width - (small ? 6 : 10) : undefined}
         lengthAdjust="spacingAndGlyphs"
       >
         {c.text}
       </text>
       {#if c.term > 0 || c.kind === 'snapshot'}
-        <text class="detail" y={height * 0.88}>
+        <text class="detail" y={height * 0.9}>
           {c.kind === 'entry' ? m.termShort(c.term) : `1–${c.index}`}
         </text>
       {/if}
@@ -105,8 +105,8 @@
       {:else if small && (c.kind === 'entry' || c.kind === 'missing') && lit.includes(c.index)}
         <!-- A phone has no row for the indexes, so a highlighted cell carries its own. -->
         <g class="badge" transform="translate({badgePosition(c.width)})">
-          <circle r={3.5 + 2 * String(c.index).length} />
-          <text y="3">{c.index}</text>
+          <circle r={4 + 2.5 * String(c.index).length} />
+          <text y="4">{c.index}</text>
         </g>
       {/if}
     </g>
@@ -171,18 +171,15 @@
   }
   .tail .badge text {
     fill: var(--on-ink);
-    font-size: 8.5px;
+    font-size: 11px;
   }
   .detail {
-    font-size: 10.5px;
+    font-size: 11px;
     font-weight: 550;
-  }
-  .small .detail {
-    font-size: 9px;
   }
   .tail text.index {
     fill: var(--quiet);
-    font-size: 10.5px;
+    font-size: 11px;
     font-weight: 500;
   }
   .tail text.index.lit {
@@ -211,6 +208,6 @@
     font-size: 12.5px;
   }
   .next-index.small {
-    font-size: 10px;
+    font-size: 11px;
   }
 </style>

@@ -7,8 +7,10 @@ const MAX_ZOOM = 1.4;
 const MIN_ZOOM = 0.4;
 /** The width that a row keeps free after its log, for a count of votes or an overwritten entry. */
 const ROW_END = 100;
-/** In a low view, many rows move this close together, so that their text shrinks less. */
+/** In a low view, many rows move this close together before the picture shrinks. */
 const TIGHT_ROW_HEIGHT = 49;
+/** The height of everything above and below the rows. */
+const ROWS_MARGIN = ROW.headingHeight + 14;
 
 /** Returns the middle of each of n equal parts of the range from 0 to 1. */
 const spread = (n: number): number[] => Array.from({ length: n }, (_, i) => (i + 0.5) / n);
@@ -22,9 +24,10 @@ export function arrangeStage(
 ): Layout {
   const inRows = arrangement === 'rows';
   const sizes = inRows || view.width < 520 || view.height < 380 ? SMALL : LARGE;
-  const rowHeight = view.height - view.inset < 300 && servers > 3 ? TIGHT_ROW_HEIGHT : ROW.height;
+  const roomPerRow = (view.height - view.inset - ROWS_MARGIN) / (servers + clients);
+  const rowHeight = servers > 3 ? Math.max(TIGHT_ROW_HEIGHT, Math.min(ROW.height, roomPerRow)) : ROW.height;
   const needed = inRows
-    ? { x: 390, y: (servers + clients) * rowHeight + ROW.headingHeight + 14 }
+    ? { x: 390, y: (servers + clients) * rowHeight + ROWS_MARGIN }
     : { x: 15.5 * sizes.radius, y: 11.5 * sizes.radius };
   const fit = Math.min(view.width / needed.x, (view.height - view.inset) / needed.y);
   const { frame } = layOutFrame(view, sizes, Math.max(MIN_ZOOM, Math.min(MAX_ZOOM, fit)), 0);

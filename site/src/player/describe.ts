@@ -70,6 +70,10 @@ const translateFirstWord = (words: Record<string, string>, text: string): string
 export const translateOperation = (m: PlayerMessages, text: string): string =>
   translateFirstWord(m.operations, text);
 
+/** Formats an entry's command in the user's language, as the stage's log shows it. A test's commands stay as they are. */
+export const localEntryText = (m: PlayerMessages, model: Pick<Model, 'graded'>, data: Uint8Array): string =>
+  model.graded ? formatEntry(data) : translateOperation(m, formatEntry(data));
+
 /** Translates an answer of the lessons' servers, such as "granted 3". */
 export const translateResult = (m: PlayerMessages, text: string): string =>
   translateFirstWord(m.results, text);
@@ -266,7 +270,7 @@ export function describeOverwritten(m: PlayerMessages, model: Model, at: number)
   const write = model.record(at)!;
   const { index, entries } = overwrittenEntries(model.stateAfter(at).nodes[write.node]!, write);
   if (entries.length > 1) return m.say.entryRange(index, index + entries.length - 1);
-  return m.say.oneEntry(index, formatEntry(entries[0]!.data));
+  return m.say.oneEntry(index, localEntryText(m, model, entries[0]!.data));
 }
 
 /** Returns a sentence that describes record r. `at` is the record's number. */
@@ -317,7 +321,7 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
     case Kind.WriteAhead:
       return say.save(n);
     case Kind.Apply:
-      return say.apply(n, r.index, model.run?.formatPayload(at) || formatEntry(r.data));
+      return say.apply(n, r.index, model.run?.formatPayload(at) || localEntryText(m, model, r.data));
     case Kind.ApplySnapshot:
       return say.applySnapshot(n, r.index);
     case Kind.Respond: {

@@ -1,7 +1,7 @@
 // This file finds the log entries that a violation is about, so that the stage can light them up. The labels only
 // repeat what the trace records, such as "applied 102 at index 2". They never name a cause.
 import type { Proposal } from './decodedRun.ts';
-import { formatEntry } from './describe.ts';
+import { formatEntry, localEntryText } from './describe.ts';
 import type { PlayerMessages } from './messages.ts';
 import type { ClusterState, Model, NodeState } from './model.ts';
 import { PROPERTIES } from './properties.ts';
@@ -53,7 +53,7 @@ function findIndexes(m: PlayerMessages, model: Model, at: number): LogEvidence |
   const applied = (r: TraceRecord): Spotlight['events'][number] => {
     const decoded = model.run?.formatPayload(model.first + past.lastIndexOf(r));
     // A test's commands are encoded, and stay unreadable until the run is decoded.
-    const command = model.graded ? decoded || '?' : formatEntry(r.data);
+    const command = model.graded ? decoded || '?' : localEntryText(m, model, r.data);
     return { node: r.node, lines: m.evidence.applied(shownCommand(command), index) };
   };
   const events: Spotlight['events'] = [];

@@ -461,7 +461,7 @@ const utf8 = new TextDecoder();
  * Parses a membership change, and returns the sizes of its member lists. For example, "members 3+5" is the joint
  * consensus of 3 and 5 servers, and gives [3, 5]. Other commands give undefined.
  */
-function parseMemberSizes(command: Uint8Array): number[] | undefined {
+export function parseMemberSizes(command: Uint8Array): number[] | undefined {
   const match = /^members (\d(?:\+\d)?)$/.exec(utf8.decode(command));
   return match?.[1]?.split('+').map(Number);
 }

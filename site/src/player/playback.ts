@@ -10,7 +10,7 @@
 
 import { countBefore } from './binarySearch.ts';
 import type { Proposal } from './decodedRun.ts';
-import { describeOverwritten, describeRecord, formatEntry, nodeName, violationText } from './describe.ts';
+import { describeOverwritten, describeRecord, localEntryText, nodeName, violationText } from './describe.ts';
 import { findPartitions } from './layout.ts';
 import type { PlayerMessages } from './messages.ts';
 import { type ClusterState, leadersOf, type Mark, type MarkKind, type Model } from './model.ts';
@@ -126,7 +126,7 @@ export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): {
     const n = model.stateAfter(keyEvent.at + 1).nodes[r.node]!;
     const entry = n.log[n.commit - n.base - 1];
     if (entry && (entry.data.length > 0 || !model.graded))
-      return { what: m.say.safe(formatEntry(entry.data)), why };
+      return { what: m.say.safe(localEntryText(m, model, entry.data)), why };
   }
 
   return { what: describeRecord(m, model, r, keyEvent.at), why };

@@ -4,7 +4,16 @@ import type { Box, Point } from './geometry.ts';
 import { type Layout, LOST_AT, messagePath } from './layout.ts';
 import type { CardLine } from './model.ts';
 import type { LabelledMessage, Spotlight } from './stage.ts';
-import { boxAround, findRoom, logOffsets, overlap, ROW, stageSizes, textWidth } from './stageLayout.ts';
+import {
+  boxAround,
+  findRoom,
+  logOffsets,
+  MIN_FONT_SIZE,
+  overlap,
+  ROW,
+  stageSizes,
+  textWidth,
+} from './stageLayout.ts';
 import type { LogRow } from './stageLog.ts';
 
 /** Everything that is drawn at a node. A client has no log. */
@@ -261,7 +270,8 @@ function nodeBoxes(layout: Layout, node: number, { log, note, dots }: NodeConten
   const { x, y } = layout.positions[node]!;
   // In these arrangements, the nodes are part of the scenery, which supplies their bounding boxes.
   if (layout.arrangement === 'hub' || layout.arrangement === 'facing') return [];
-  if (!log) return [boxAround({ x, y }, 50, 38), boxAround({ x, y: y + 29 }, textWidth(note, 13), 16)];
+  // A client's text has 13 px, but isn't bold, as textWidth assumes.
+  if (!log) return [boxAround({ x, y }, 50, 38), boxAround({ x, y: y + 29 }, textWidth(note, 12), 16)];
 
   const tallyWidth = dots > 0 ? 12 * dots + TALLY_LABEL_WIDTH : 0;
   if (layout.arrangement === 'rows') {
@@ -283,16 +293,23 @@ function nodeBoxes(layout: Layout, node: number, { log, note, dots }: NodeConten
   ];
 }
 
+/** Enlarges a font that would become too small to read when it is drawn at the given scale. */
+const readable = (fontSize: number, scale: number): number => Math.max(fontSize, MIN_FONT_SIZE / scale);
+
+export const cardLabelSize = (scale: number): number => readable(13, scale);
+
 function cardSize(lines: CardLine[], scale: number): Point {
-  const width = Math.max(...lines.flatMap((l) => [textWidth(l.label, 13), textWidth(l.value, 15)]));
+  const width = Math.max(
+    ...lines.flatMap((l) => [textWidth(l.label, cardLabelSize(scale)), textWidth(l.value, 15)]),
+  );
   return { x: scale * (width + 2 * CARD.padding), y: scale * (lines.length * CARD.rowHeight + 6) };
 }
 
 /** Returns the font size of a label's line. Only the second line of a message is a detail. */
-export const lineSize = (kind: Label['kind'], line: number): number =>
-  kind === 'message' && line === 0 ? LABEL.fontSize : kind === 'event' ? 13.5 : LABEL.detailSize;
+export const lineSize = (kind: Label['kind'], line: number, scale: number): number =>
+  readable(kind === 'event' ? 13.5 : line === 0 ? LABEL.fontSize : LABEL.detailSize, scale);
 
 function labelSize(lines: string[], kind: Label['kind'], scale: number): Point {
-  const width = Math.max(...lines.map((line, i) => textWidth(line, lineSize(kind, i))));
+  const width = Math.max(...lines.map((line, i) => textWidth(line, lineSize(kind, i, scale))));
   return { x: scale * (width + 16), y: scale * (lines.length * LABEL.lineHeight + 2 * LABEL.padding) };
 }

@@ -11,6 +11,8 @@ import { connectNodes, type Layout, layOutPartitions } from './layout.ts';
 export const LARGE = {
   radius: 33,
   margin: 14,
+  /** The space between the bounds and the outermost text. */
+  padding: 6,
   /** The distance from a server's edge to a log above it, which leaves room for the timer and the crown. */
   gapAbove: 17,
   /** The distance from a server's edge to a log below it, which also leaves room for the count of votes. */
@@ -24,10 +26,13 @@ export const LARGE = {
   /** The minimum vertical distance between the two rows of servers. */
   minSpan: 190,
   maxZoom: 1.7,
+  /** A log that would have to shrink more than this leaves out its oldest cells instead. */
+  minLogScale: 0.8,
 };
 export const SMALL: typeof LARGE = {
   radius: 21,
   margin: 5,
+  padding: 6,
   gapAbove: 13,
   gapBelow: 24,
   cellHeight: 25,
@@ -37,23 +42,41 @@ export const SMALL: typeof LARGE = {
   minWidth: 380,
   minSpan: 100,
   maxZoom: 1.3,
+  minLogScale: 0.8,
 };
+/**
+ * The sizes of a lesson on a phone. Its text is as large as that of SMALL, but everything else is tighter, so that five
+ * servers and a client need no shrinking in PHONE_STAGE.
+ */
+const PHONE: typeof LARGE = {
+  radius: 19,
+  margin: 2,
+  padding: 2,
+  gapAbove: 11,
+  gapBelow: 22,
+  cellHeight: 26,
+  indexHeight: 0,
+  noteHeight: 14,
+  clientHeight: 50,
+  minWidth: 390,
+  minSpan: 86,
+  maxZoom: 1.2,
+  minLogScale: 1,
+};
+/** The size in px that lesson.css gives to a lesson's picture on a phone, without the toolbar. */
+export const PHONE_STAGE = { width: 390, height: 296 };
+/** No text on a stage has a smaller font. */
+export const MIN_FONT_SIZE = 11;
 export type StageSizes = typeof LARGE;
-export const SMALL_RADIUS = SMALL.radius;
 
 /** The sizes of the arrangement 'rows'. `logStart` is the distance from a server's centre to its log. */
 export const ROW = { height: 62, headingHeight: 20, logStart: 38, cellWidth: 38, columnWidth: 44 };
 
-export const stageSizes = (radius: number): StageSizes => (radius < LARGE.radius ? SMALL : LARGE);
+export const stageSizes = (radius: number): StageSizes =>
+  [LARGE, SMALL].find((sizes) => radius >= sizes.radius) ?? PHONE;
 
-/** The space between the bounds and the outermost text. */
-const PADDING = 6;
 /** In a low view, the two rows of servers move this close together before the picture shrinks. */
 const TIGHT_SPAN = 56;
-/** The distance between the two rows at which five small servers look like a ring. */
-const RING_SPAN = 160;
-/** Below this zoom, labels are hard to read, so a flatter ring is better. */
-const MIN_RING_ZOOM = 0.72;
 const MIN_COLUMN_WIDTH = 76;
 const MIN_CLIENT_SPACING = 56;
 const MIN_ZOOM = 0.4;
@@ -74,8 +97,8 @@ export interface View {
   width: number;
   height: number;
   inset: number;
-  /** Whether a low view shrinks the whole picture, instead of flattening the ring. */
-  keepsRing?: boolean;
+  /** Whether to use the sizes of a lesson on a phone. */
+  isPhoneLesson?: boolean;
 }
 
 /** Computes the layout of a stage. `groupSize` is the number of servers in each Raft group, or 0 for a single group. */
@@ -89,11 +112,12 @@ export function computeStageLayout(
 ): Layout {
   if (groupSize > 0) return layOutGroupedStage(servers, clients, cuts, view, hasLogs, groupSize);
 
-  const sizes = view.width < 520 || view.height < 430 || servers > 7 ? SMALL : LARGE;
-  const { radius, margin } = sizes;
+  const isSmall = view.width < 520 || view.height < 430 || servers > 7;
+  const sizes = view.isPhoneLesson ? PHONE : isSmall ? SMALL : LARGE;
+  const { radius, margin, padding } = sizes;
   const logHeight = hasLogs ? sizes.cellHeight + sizes.indexHeight : 0;
-  const above = PADDING + radius + sizes.gapAbove + logHeight + sizes.noteHeight;
-  const below = PADDING + radius + sizes.gapBelow + logHeight + sizes.noteHeight;
+  const above = padding + radius + sizes.gapAbove + logHeight + sizes.noteHeight;
+  const below = padding + radius + sizes.gapBelow + logHeight + sizes.noteHeight;
 
   const minWidth = Math.max(sizes.minWidth, Math.ceil(servers / 2) * MIN_COLUMN_WIDTH);
   const zoomFor = (span: number): number =>
@@ -103,19 +127,13 @@ export function computeStageLayout(
   const canTighten = servers <= 2 || servers === 5 || (servers === 3 && clients === 0);
   const tightSpan = sizes === SMALL && canTighten ? TIGHT_SPAN : sizes.minSpan;
   const roomySpan = servers > 5 ? LARGE.minSpan : sizes.minSpan;
-  const flatZoom = Math.max(zoomFor(roomySpan), Math.min(1, zoomFor(tightSpan)));
-  const zoom = view.keepsRing ? Math.min(flatZoom, Math.max(MIN_RING_ZOOM, zoomFor(RING_SPAN))) : flatZoom;
+  const zoom = Math.max(zoomFor(roomySpan), Math.min(1, zoomFor(tightSpan)));
   const { frame, serverArea, clientPositions } = layOutFrame(view, sizes, zoom, clients);
 
-  // A shrunken ring must get narrower too.
-  const width = Math.min(
-    serverArea.width - 2 * PADDING,
-    view.keepsRing ? Math.max(minWidth, view.width) : Infinity,
-  );
   const { positions, upper, logWidth } = placeServers(servers, radius, {
-    x: serverArea.x + (serverArea.width - width) / 2,
+    x: serverArea.x + padding,
     y: serverArea.y + above,
-    width,
+    width: serverArea.width - 2 * padding,
     height: serverArea.height - above - below,
   });
   positions.push(...clientPositions);
@@ -159,15 +177,15 @@ function layOutGroupedStage(
 }
 
 /** Returns the number of rows that the clients need on a stage of the given width. */
-function clientRows(clients: number, width: number, { margin }: StageSizes): number {
-  return Math.ceil(clients / Math.max(1, Math.floor((width - 2 * (margin + PADDING)) / MIN_CLIENT_SPACING)));
+function clientRows(clients: number, width: number, { margin, padding }: StageSizes): number {
+  return Math.ceil(clients / Math.max(1, Math.floor((width - 2 * (margin + padding)) / MIN_CLIENT_SPACING)));
 }
 
 /** Returns the largest zoom at which a view has room for servers that need `size`, and for the clients below them. */
 function fitZoom(view: View, sizes: StageSizes, size: Point, clients: number): number {
   const zooms = (clients > 0 ? [1, 2, 3, 4] : [0]).map((rows) => {
     const clientsWidth =
-      Math.ceil(clients / (rows || 1)) * MIN_CLIENT_SPACING + 2 * (sizes.margin + PADDING) + 1;
+      Math.ceil(clients / (rows || 1)) * MIN_CLIENT_SPACING + 2 * (sizes.margin + sizes.padding) + 1;
     const height = size.y + rows * sizes.clientHeight;
     return Math.min(view.width / Math.max(size.x, clientsWidth), (view.height - view.inset) / height);
   });
@@ -176,7 +194,7 @@ function fitZoom(view: View, sizes: StageSizes, size: Point, clients: number): n
 
 /** Lays out the bounds and the rows of clients at their bottom. `serverArea` is the rest of the bounds. */
 export function layOutFrame(view: View, sizes: StageSizes, zoom: number, clients: number) {
-  const { radius, margin, clientHeight } = sizes;
+  const { radius, margin, padding, clientHeight } = sizes;
   const [width, height, inset] = [view.width / zoom, view.height / zoom, view.inset / zoom];
   const bounds = {
     x: margin,
@@ -188,7 +206,7 @@ export function layOutFrame(view: View, sizes: StageSizes, zoom: number, clients
   const rows = clientRows(clients, width, sizes);
   const perRow = clients > 0 ? Math.ceil(clients / rows) : 1;
   const serverArea = { ...bounds, height: bounds.height - rows * clientHeight };
-  const spacing = Math.min(radius * 6.6, (bounds.width - 2 * PADDING) / perRow);
+  const spacing = Math.min(Math.max(radius, SMALL.radius) * 6.6, (bounds.width - 2 * padding) / perRow);
   const clientPositions = Array.from({ length: clients }, (_, i) => ({
     x: width / 2 + ((i % perRow) - (perRow - 1) / 2) * spacing,
     y: serverArea.y + serverArea.height + Math.floor(i / perRow) * clientHeight + 15,

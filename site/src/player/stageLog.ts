@@ -1,8 +1,8 @@
 // This file arranges the cells of a server's log on the stage. StageLog.svelte draws them.
 import { formatEntry, translateOperation } from './describe.ts';
 import type { PlayerMessages } from './messages.ts';
-import { type NodeState, shownCommit } from './model.ts';
-import { ROW, textWidth } from './stageLayout.ts';
+import { type NodeState, parseMemberSizes, shownCommit } from './model.ts';
+import { LARGE, ROW, type StageSizes, textWidth } from './stageLayout.ts';
 
 export interface LogCell {
   /** 'missing' is a position without an entry, and 'gap' is several. 'earlier' stands for entries that don't fit. */
@@ -25,8 +25,6 @@ export interface LogRow {
 
 export const CELL_FONT_SIZE = { large: 15, small: 11.5 };
 const GAP = 4;
-/** A row that would have to shrink more than this leaves out its oldest cells instead. */
-const MIN_SCALE = 0.8;
 const MAX_COMMAND_LENGTH = 12;
 /** More cells than this fit on no stage. */
 const MAX_CELLS = 24;
@@ -65,16 +63,18 @@ export function isLit({ kind, index }: LogCell, lit: number[]): boolean {
 
 /**
  * Arranges a log in a row of at most `maxWidth`. Empty cells continue the row up to the index `through`. If the row is
- * too long, its oldest cells are folded, but not the first and the last of the indexes in `lit`.
+ * too long, a change of members shows only its sizes, such as "3+5". If that isn't enough, the oldest cells are folded,
+ * but not the first and the last of the indexes in `lit`.
  */
 export function layOutLog(
   m: PlayerMessages,
   { log, base }: NodeState,
   through: number,
   maxWidth: number,
-  small: boolean,
+  { radius, minLogScale }: StageSizes,
   lit: number[] = [],
 ): LogRow {
+  const small = radius < LARGE.radius;
   const cell = (kind: LogCell['kind'], index: number, text: string, term = 0): LogCell => {
     const width = textWidth(text, CELL_FONT_SIZE[small ? 'small' : 'large']) + (small ? 7 : 12);
     return { kind, index, term, text, x: 0, width: Math.max(small ? 21 : 31, width) };
@@ -98,7 +98,13 @@ export function layOutLog(
     through - last > MAX_MISSING
       ? [cell('gap', through - 1, '…'), cell('missing', through, '')]
       : Array.from({ length: through - last }, (_, i) => cell('missing', last + i + 1, ''));
-  const all = [...(base > 0 ? [cell('snapshot', base, m.snapshot)] : []), ...entries, ...missing];
+  const fits = (cells: LogCell[]): boolean => widthOf(cells) * minLogScale <= maxWidth;
+  const abbreviate = (c: LogCell): LogCell => {
+    const sizes = c.kind === 'entry' && parseMemberSizes(log[c.index - base - 1]!.data);
+    return sizes ? cell('entry', c.index, sizes.join('+'), c.term) : c;
+  };
+  const inFull = [...(base > 0 ? [cell('snapshot', base, m.snapshot)] : []), ...entries, ...missing];
+  const all = fits(inFull) ? inFull : inFull.map(abbreviate);
 
   /** Returns the row in which one cell stands for each run of cells that are `hidden`, or too old to be in `all`. */
   const fold = (hidden: LogCell[]): LogCell[] => {
@@ -115,7 +121,7 @@ export function layOutLog(
   };
   const foldable = all.slice(0, -1).filter((c) => c.index <= last && !isLit(c, kept));
   let cells = fold([]);
-  for (let count = 1; count <= foldable.length && widthOf(cells) * MIN_SCALE > maxWidth; count++)
+  for (let count = 1; count <= foldable.length && !fits(cells); count++)
     cells = fold(foldable.slice(0, count));
 
   const width = Math.max(0, widthOf(cells));

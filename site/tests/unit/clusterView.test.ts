@@ -15,6 +15,7 @@ import { DecodedRun, type Plain, type RunInfo } from '../../src/player/decodedRu
 import { noteText, serverCaption } from '../../src/player/describe.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { Model, type NodeState, shownCommit } from '../../src/player/model.ts';
+import { LARGE } from '../../src/player/stageLayout.ts';
 import { layOutLog } from '../../src/player/stageLog.ts';
 import { decodeTrace, Kind, MsgKind, type TraceRecord } from '../../src/player/trace.ts';
 import { Variables } from '../../src/player/variables.ts';
@@ -56,7 +57,7 @@ function renderServer(node: NodeState): Shown {
   const props = { m, node, name: 'S1', radius: 33, timer: 0, tallies: [] };
   const log = {
     m,
-    row: layOutLog(m, node, 0, Infinity, false),
+    row: layOutLog(m, node, 0, Infinity, LARGE),
     commit: shownCommit(node),
     radius: 33,
     note: serverCaption(m, node, note),

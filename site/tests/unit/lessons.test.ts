@@ -3,7 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
+import { findFalseClaimsAt } from '../../src/lesson/claims.ts';
 import { scenarioOf, scriptOf, solutionActions } from '../../src/lesson/scenarios.ts';
+import { findEnding, MAX_ENDING_NS } from '../../src/lesson/taskEnding.ts';
 import { Kind } from '../../src/player/trace.ts';
 import { readLabFile, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
@@ -68,6 +70,24 @@ for (const { name, lesson, task } of TASKS) {
     await solve(learner, MINUTE);
   });
 }
+
+test('every task states its last picture', () => {
+  for (const { name, task } of TASKS) assert.notDeepEqual(task.ends, {}, name);
+});
+
+test('a task ends at the first instant with its picture, or else after a limited wait', async () => {
+  const { lesson, task } = TASKS.find((t) => t.name === '13-exactly-once: paid-twice')!;
+  const learner = await SimulatedLearner.open(engine, lesson, task);
+  await learner.play([...task.solution, '5000 wait']);
+  const { model } = learner;
+  const solvedAt = learner.goal.solvedAt!;
+
+  // The followers apply the command after the client has its answer.
+  const ending = findEnding(task.ends, model, solvedAt, model.end)!;
+  assert.ok(ending > solvedAt && findFalseClaimsAt(task.ends, model, ending - 1).length > 0);
+  assert.equal(findEnding(task.ends, model, solvedAt, ending - 1), null);
+  assert.equal(findEnding({ S0: 'down' }, model, solvedAt, model.end), solvedAt + MAX_ENDING_NS);
+});
 
 test('every lesson counts its servers from S0, as the exercises do', () => {
   for (const { name, lesson, task } of TASKS)

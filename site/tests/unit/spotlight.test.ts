@@ -12,12 +12,13 @@ import { scenarioToScriptEnd, storyStartMs, stripForBrowser } from '../../src/le
 import type { Scenario } from '../../src/lesson/schema.ts';
 import { SentenceSpotlight } from '../../src/lesson/spotlight.ts';
 import { nodeName, noteText, serverCaption } from '../../src/player/describe.ts';
+import { findLogEvidence } from '../../src/player/failureSpotlight.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import type { ClusterState, Model, NodeState } from '../../src/player/model.ts';
 import { sceneryBoxes } from '../../src/player/scenery.ts';
 import type { Spotlight } from '../../src/player/stage.ts';
 import { MAX_OVERLAP, placeLabels } from '../../src/player/stageLabels.ts';
-import { overlap } from '../../src/player/stageLayout.ts';
+import { overlap, PHONE_STAGE, SMALL, stageSizes } from '../../src/player/stageLayout.ts';
 import { alignedIndexes, alignLog, layOutLog } from '../../src/player/stageLog.ts';
 import { talliesOf } from '../../src/player/tallies.ts';
 import { readLabFile, readLesson } from './course.ts';
@@ -125,7 +126,7 @@ test('the early commit shows the client’s "ok" from the commit on', () => {
 test('a log that is too long folds other entries than the compared one', () => {
   const log = Array.from({ length: 12 }, () => ({ term: 1, data: new TextEncoder().encode('a') }));
   const node = { ...frames[0]!.state.nodes[0]!, base: 0, log } as NodeState;
-  const { cells } = layOutLog(playerMessages('en'), node, 0, 110, true, [4]);
+  const { cells } = layOutLog(playerMessages('en'), node, 0, 110, SMALL, [4]);
   assert.deepEqual(
     cells.map((c) => (c.kind === 'entry' ? c.index : c.text)),
     ['+3', 4, '+6', 11, 12],
@@ -144,8 +145,18 @@ test('Chinese labels contain no English except commands and values', () => {
       assert.doesNotMatch(line.replace(/\b(put|get|add|ok|ms|blue|red)\b/g, ''), /[a-z]{2}/, name);
 });
 
+test('the Chinese label of a failure names a change of members as the log does', async () => {
+  const scenario = scenarioToScriptEnd(readLesson('14-membership'), 'direct-change');
+  const actions = [...scenario.actions!, '1350 timeOut S0', '2500 wait'];
+  const { model } = await recordScenario(engine, { ...scenario, actions });
+  const { at } = model.marks.findLast((k) => k.kind === 'broken')!;
+  const { events } = findLogEvidence(playerMessages('zh'), model, at)!;
+  assert.deepEqual(events.map((e) => e.lines.at(-1)).sort(), ['应用了 ∅', '应用了 配置 5']);
+});
+
 for (const [device, view] of Object.entries({
   phone: { width: 390, height: 340, inset: 0 },
+  'phone with an open prediction': { ...PHONE_STAGE, inset: 0 },
   desktop: { width: 983, height: 735, inset: 42 },
 })) {
   test(`on a ${device}, no card or label covers a node, a log or another label`, () => {
@@ -158,7 +169,7 @@ for (const [device, view] of Object.entries({
       const logOf = (n: NodeState) =>
         layout.arrangement === 'rows'
           ? alignLog(m, n, 0, alignedIndexes(state.nodes, layout.logWidth))
-          : layOutLog(m, n, 0, layout.logWidth, layout.radius < 25);
+          : layOutLog(m, n, 0, layout.logWidth, stageSizes(layout.radius));
       const contents = state.nodes.map((n, i) => ({
         log: i < model.servers ? logOf(n) : undefined,
         note: i < model.servers ? serverCaption(m, n, noteText(m, model, n)) : 'put x 1 → ok',

@@ -19,6 +19,7 @@ import {
   computeStageLayout,
   fitNote,
   overlap,
+  SMALL,
   stageSizes,
   textWidth,
 } from '../../src/player/stageLayout.ts';
@@ -134,7 +135,7 @@ test('a row accounts for every entry, and shows the index that is lit', () => {
     for (const length of [0, 1, 7, 200])
       for (const width of [60, 120, 2000])
         for (const lit of [1, 6, 9, 100, 300]) {
-          const { cells } = layOutLog(m, serverWith(base, 'x'.repeat(length)), lit, width, true, [lit]);
+          const { cells } = layOutLog(m, serverWith(base, 'x'.repeat(length)), lit, width, SMALL, [lit]);
           const counts = cells.map(
             (c) => ({ entry: 1, snapshot: base, earlier: Number(c.text), gap: 0, missing: 0 })[c.kind],
           );
@@ -145,10 +146,20 @@ test('a row accounts for every entry, and shows the index that is lit', () => {
 
 test('a snapshot is drawn before the entries if the row has room for it', () => {
   const row = (base: number, commands: string): string =>
-    String(layOutLog(m, serverWith(base, commands), 0, 110, true).cells.map((c) => c.text));
+    String(layOutLog(m, serverWith(base, commands), 0, 110, SMALL).cells.map((c) => c.text));
   assert.equal(row(3, ''), 'snapshot');
   assert.equal(row(3, 'de'), 'snapshot,d,e');
   assert.equal(row(3, 'defg'), '+3,d,e,f,g');
+});
+
+test('a narrow row shortens a change of members before it folds an entry', () => {
+  const log = ['', 'a', 'members 3+5', 'members 5'].map((c) => ({
+    term: 1,
+    data: new TextEncoder().encode(c),
+  }));
+  const row = (width: number): string =>
+    String(layOutLog(m, { ...newNode(), log }, 0, width, SMALL).cells.map((c) => c.text));
+  assert.deepEqual([300, 110, 70].map(row), ['∅,a,members 3+5,members 5', '∅,a,3+5,5', '+2,3+5,5']);
 });
 
 test('an entry shows the strings of a struct instead of its IDs', () => {
