@@ -22,6 +22,7 @@
   import { storedProgress } from '../progress/storedProgress.svelte.ts';
   import { type AllCode, adoptCode } from '../storage/allCode.ts';
   import { sameFiles } from '../storage/files.ts';
+  import { findGivenFile } from '../storage/givenMarks.ts';
   import {
     changedLabs,
     hasBegunLab,
@@ -195,9 +196,13 @@
 
   // Record the passed parts in the learner's progress, so that the home page shows their check marks.
   $effect(() => {
+    if (findGivenFile(grading.subject?.files ?? {}, labName)) return;
     for (const name of LAB_PARTS[labName] ?? [])
       if (grading.passedPart(partOfPage(name), lab)) storedProgress.markDone('code', name);
   });
+
+  /** A file of the graded lab that has our solutions from the exercises. Such code earns no check mark. */
+  const givenFile = $derived(findGivenFile(project.files, labName));
 
   /** Whether shardkv runs on a kvsrv that the learner has written, and that no passed tests vouch for. */
   const hasUnprovenStore = $derived.by(() => {
@@ -701,6 +706,9 @@
             {m.notBegun(LAB_TITLES[pageLab]![lang] ?? pageLab)}
             <button class="link" onclick={beginLab}>{m.begin}</button>
           </p>
+        {/if}
+        {#if givenFile}
+          <p class="told">{m.givenCode(givenFile)}</p>
         {/if}
         {#if hasUnprovenStore}
           <p class="told">

@@ -86,12 +86,13 @@
       (f) => f === workbench.activeFile || (!isProvidedFile(f) && (exam.isOpen || f !== STUBS_FILE)),
     ),
   );
-  const ownExercises = $derived(pageState.ownExercises(drafts.files));
+  const runsPresentCode = $derived(workbench.controller?.activeRun?.program.options.files === drafts.files);
   const finaleHeading = $derived.by(() => {
     if (drafts.sharedFiles) return t.theirRaft;
     if (finaleTests.state === 'failed') return exerciseSet.finale.failing;
     if (finaleTests.state !== 'passed') return t.untestedRaft;
-    return ownExercises.length === exerciseSet.steps.length ? exerciseSet.finale.built : t.completeRaft;
+    const wroteAll = pageState.ownExercises.length === exerciseSet.steps.length;
+    return wroteAll ? exerciseSet.finale.built : t.completeRaft;
   });
   const finaleNeedsTests = $derived(showingFinale && !drafts.sharedFiles && finaleTests.state === 'running');
 
@@ -292,17 +293,18 @@
   {#if drafts.storageFailed}
     <p class="told bad">{m.notSaved}</p>
   {/if}
-  {#key drafts.sharedFiles}
+  <!-- The survived faults and the share link hold only for one version of the code. -->
+  {#key drafts.files}
     <Finale
       {lang}
       {exerciseSet}
       files={drafts.files}
       draft={drafts.activeIndex}
       isShared={drafts.sharedFiles !== undefined}
-      {pausedRunner}
+      pausedRunner={runsPresentCode ? pausedRunner : undefined}
       heading={finaleHeading}
-      lineCount={countWrittenLines(ownExercises, drafts.files)}
-      isRunning={workbench.controller?.activeRun?.program.options.files === drafts.files}
+      lineCount={countWrittenLines(exerciseSet.steps, drafts.files)}
+      isRunning={runsPresentCode}
       hasUntestedExams={pageState.unprovenExams.some((s) => pageState.isDone(s))}
       tests={finaleTests}
       oncheck={() => pageState.checkAfterFinale()}
@@ -343,6 +345,9 @@
         <button type="button" class="link" onclick={startFresh}>{t.fresh}</button>
       {/if}
     </p>
+  {/if}
+  {#if pageState.isGiven}
+    <p class="given">{isExam ? t.givenChapter : t.givenStep(number)}</p>
   {/if}
   {#if exam.isOpen}
     {#if passed}
@@ -564,7 +569,8 @@
     font-weight: 600;
     line-height: 1.35;
   }
-  .skipped {
+  .skipped,
+  .given {
     padding: 0.5rem 0.7rem;
     background: var(--now-soft);
     border-radius: 8px;

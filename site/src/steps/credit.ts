@@ -1,31 +1,40 @@
-// Decides which of the exercises' code is the learner's own work. After "Start here from working code", a draft
-// has our solutions of its first exercises (givenCounts.ts). Such a gap counts as ours while it has all lines of our
-// solution. Every other gap is the learner's, because a natural answer often has exactly our lines.
+// Decides which of the exercises' code is the learner's own work. A gap that opened solved has a mark (givenMarks.ts).
+// Every gap without one is the learner's, because a natural answer often has exactly our lines.
 import type { Files } from '../grader/api.ts';
 import type { CourseItem } from '../lesson/curriculum.ts';
 import { addedLines } from '../storage/files.ts';
+import { hasGivenMark, withoutGivenMark } from '../storage/givenMarks.ts';
 import type { Exercise } from './exercises.ts';
-import { findAnswers, findGap } from './folder.ts';
+import { findGap } from './folder.ts';
 
-function hasOurSolution(exercise: Exercise, files: Files): boolean {
-  const { solution } = exercise;
-  return solution !== '' && addedLines(solution, findGap(exercise, files)?.code ?? '').trim() === '';
+/** Counts the lines of `code` that `other` lacks. Blank lines don't count. */
+const countAdded = (code: string, other: string): number => addedLines(code, other).match(/.+/g)?.length ?? 0;
+
+const codeOf = (exercise: Exercise, files: Files): string => findGap(exercise, files)?.code ?? '';
+
+/**
+ * Reports whether an exercise's gap has our solution. A learner who replaces some of our lines has written the exercise,
+ * even if the mark is still there. One who only adds a print, or only deletes a line, has not.
+ */
+export function isGiven(exercise: Exercise, files: Files): boolean {
+  const marked = codeOf(exercise, files);
+  if (!hasGivenMark(marked)) return false;
+
+  const code = withoutGivenMark(marked);
+  return countAdded(exercise.solution, code) === 0 || countAdded(code, exercise.solution) === 0;
 }
 
-/** Returns the exercises that the learner wrote, in a draft whose first `givenCount` exercises were given. */
-export const findOwnExercises = (exercises: Exercise[], files: Files, givenCount: number): Exercise[] =>
-  exercises.filter((s) => s.number > givenCount || !hasOurSolution(s, files));
+export const findOwnExercises = (exercises: Exercise[], files: Files): Exercise[] =>
+  exercises.filter((s) => !isGiven(s, files));
 
-/** Returns the exercises that a pass may finish: the learner's own, and those named in `checked`. */
-export const findCreditedExercises = (
-  exercises: Exercise[],
-  own: Exercise[],
-  checked: string[],
-): Exercise[] => exercises.filter((s) => own.includes(s) || checked.includes(s.name));
-
-/** Counts the lines that the learner added to the exercises' gaps. Blank lines don't count. */
-export const countWrittenLines = (exercises: Exercise[], files: Files): number =>
-  Object.values(findAnswers(exercises, files)).flatMap((code) => code.match(/.+/g) ?? []).length;
+/** Counts the lines that the learner wrote in the gaps of their own exercises. */
+export function countWrittenLines(exercises: Exercise[], files: Files): number {
+  const counts = findOwnExercises(exercises, files).map((exercise) => {
+    const code = codeOf(exercise, files);
+    return countAdded(withoutGivenMark(code), hasGivenMark(code) ? exercise.solution : exercise.given);
+  });
+  return counts.reduce((sum, count) => sum + count, 0);
+}
 
 /**
  * Returns the items that a pass of `item` finishes. These are the learner's own exercises up to it, because the check

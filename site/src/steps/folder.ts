@@ -6,6 +6,7 @@
 // editor doesn't have to wait for WebAssembly to load.
 import type { Files } from '../grader/api.ts';
 import { addedLines } from '../storage/files.ts';
+import { addGivenMarks } from '../storage/givenMarks.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
 import { isRaftFile } from './source.ts';
 
@@ -82,6 +83,10 @@ export function solvedFolder(exerciseSet: ExerciseSet, solvedCount: number): Fil
     files[exercise.file] = fillGap(exercise, files[exercise.file]!, exercise.solution);
   return files;
 }
+
+/** Returns the folder of a learner who skips the first `solvedCount` exercises. Their code is marked as given. */
+export const startingFolder = (exerciseSet: ExerciseSet, solvedCount: number): Files =>
+  addGivenMarks(solvedFolder(exerciseSet, solvedCount), solvedCount);
 
 /**
  * Returns the code in an exercise's gap, and the 1-based line numbers of its STEP marker (`first`) and its END marker

@@ -47,7 +47,7 @@ import { BackgroundTests } from './backgroundTests.svelte.ts';
 import { type FailedRun, findSuspects } from './blame.ts';
 import type { CheckedPage, CheckResult, Layout } from './checkedPage.ts';
 import { CheckRunner } from './checkRunner.svelte.ts';
-import { findCreditedExercises, findEarnedItems, findOwnExercises } from './credit.ts';
+import { findEarnedItems, findOwnExercises } from './credit.ts';
 import { ExamState } from './examState.svelte.ts';
 import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
 import { FinaleTests } from './finaleTests.svelte.ts';
@@ -58,9 +58,8 @@ import {
   isUntouched,
   padEmptyGaps,
   STUBS_FILE,
-  solvedFolder,
+  startingFolder,
 } from './folder.ts';
-import { readGivenCount, writeGivenCount } from './givenCounts.ts';
 import { decodeFolderLink, LINK_LIMIT } from './link.ts';
 import { exerciseMessages } from './messages.ts';
 import { recordingUrl } from './recordings.ts';
@@ -118,7 +117,9 @@ export class ExercisePageState implements CheckedPage {
     this.lastItem = this.items.at(-1)!;
     this.item = $state.raw(this.items[0]!);
 
-    this.drafts = new Drafts(solvedFolder(exerciseSet, 0), (files) => findAnswers(exerciseSet.steps, files));
+    this.drafts = new Drafts(startingFolder(exerciseSet, 0), (files) =>
+      findAnswers(exerciseSet.steps, files),
+    );
     this.exam = new ExamState(this, lang, layout);
     this.workbench = new Workbench({
       lang,
@@ -169,7 +170,7 @@ export class ExercisePageState implements CheckedPage {
 
     const following = curriculum[curriculum.indexOf(item) + 1];
     // The pass isn't recorded until the earlier tests end, but the link must not change then.
-    const expectsPass = this.passed && this.background.mayEarnPass;
+    const expectsPass = this.passed && this.background.mayEarnPass && !this.isGiven;
     const doneIds = expectsPass ? new Set([...this.doneIds, ...item.ids]) : this.doneIds;
     if (following?.kind === 'lesson' && nextItem(curriculum, doneIds, item) === following) return following;
 
@@ -212,22 +213,20 @@ export class ExercisePageState implements CheckedPage {
     return this.doneItems.has(item);
   }
 
-  /** Returns the exercises that the learner wrote in `files`, which belong to the active draft. */
-  ownExercises(files: Files): Exercise[] {
-    return findOwnExercises(this.exerciseSet.steps, files, readGivenCount(this.drafts.activeIndex));
-  }
+  /** The exercises that the learner wrote in the editor's files. */
+  readonly ownExercises = $derived.by(() => findOwnExercises(this.exerciseSet.steps, this.drafts.files));
+  /** Whether a check of the open item would test only our solutions, and so can't earn the item's tick. */
+  readonly isGiven = $derived.by(
+    () =>
+      !this.exam.isOpen &&
+      !this.drafts.sharedFiles &&
+      !findEarnedItems(this.items, this.item, this.ownExercises).includes(this.item),
+  );
 
   /** Records the learner's own share of the work in `files`, which have passed the check of `item`. */
   savePass(item: CourseItem, files: Files): void {
     const { items } = this;
-    // A learner who checks a given exercise may have written our lines again.
-    const checked = [
-      ...[...this.doneItems, item].map((s) => s.name),
-      // A later check may end first, and then stops these checks.
-      ...this.background.pending.filter((check) => check.ownTestsPassed).map((check) => check.exercise.name),
-    ];
-    const credited = findCreditedExercises(this.exerciseSet.steps, this.ownExercises(files), checked);
-    const earned = findEarnedItems(items, item, credited);
+    const earned = findEarnedItems(items, item, findOwnExercises(this.exerciseSet.steps, files));
     storedProgress.add(idsToStore(items, earned, this.doneIds));
     if (item === this.lastItem && !this.hasFinale) storedProgress.add([FINALE_ID]);
   }
@@ -511,6 +510,8 @@ export class ExercisePageState implements CheckedPage {
     this.checks.stopOutdatedWork();
     this.workbench.showFile(this.workbench.activeFile);
     this.workbench.checker.schedule();
+    // The cluster has survived its faults with other code.
+    if (this.showingFinale) this.playFinale();
   }
 
   /** Opens an exercise or exam after the active draft changed, and clears the previous draft's undo history. */
@@ -550,9 +551,7 @@ export class ExercisePageState implements CheckedPage {
 
   /** Adds and opens a draft in which the earlier exercises are solved. */
   startFresh(): void {
-    const givenCount = this.earlierExercises.length;
-    this.addDraft(solvedFolder(this.exerciseSet, givenCount), this.item);
-    writeGivenCount(this.drafts.activeIndex, givenCount);
+    this.addDraft(startingFolder(this.exerciseSet, this.earlierExercises.length), this.item);
   }
 
   /** Imports a zip or a backup. A backup's draft opens at the first unfinished exercise. */

@@ -2,6 +2,7 @@
 import type { Files } from '../grader/api.ts';
 import { parseDraft, readActiveIndex, readDrafts, writeActiveIndex, writeDraft } from './draftStore.ts';
 import { filterFiles, isFiles, isObject, onlyAddsFiles, sameFiles } from './files.ts';
+import { withoutGivenMarks } from './givenMarks.ts';
 import { findWork, importLabs } from './labBorders.ts';
 import { CHANNEL, ConflictError, labSnapshot, load, save } from './labFolder.ts';
 import { readRepairs, repairSnapshot, writeRepair } from './repairs.ts';
@@ -140,7 +141,10 @@ function adoptDrafts({ drafts, activeDraft }: AllCode): void {
   const stored = new Map([...readDrafts()].map(([index, text]) => [index, parseDraft(text, {})]));
   let nextIndex = Math.max(-1, ...stored.keys()) + 1;
   for (const [i, files] of drafts.entries()) {
-    const index = [...stored].find(([, other]) => sameFiles(files, other))?.[0] ?? nextIndex++;
+    // A backup of release 0.15 or earlier has this browser's drafts without their marks.
+    const isSame = (other: Files): boolean =>
+      sameFiles(files, other) || sameFiles(files, withoutGivenMarks(other));
+    const index = [...stored].find(([, other]) => isSame(other))?.[0] ?? nextIndex++;
     if (!stored.has(index)) writeDraft(index, files);
     if (i === activeDraft) writeActiveIndex(index);
   }

@@ -1,5 +1,6 @@
 // Stores the drafts of the exercises in localStorage. All functions but parseDraft throw if the storage is unusable.
 import type { Files } from '../grader/api.ts';
+import { upgradeDraft, writeConverted } from './draftStore.stored.ts';
 import { isFiles } from './files.ts';
 
 /** The storage key of the active draft's index. Draft n is stored as JSON under the key "raftlab-steps/n". */
@@ -11,7 +12,7 @@ export function readDrafts(storage: Pick<Storage, 'getItem'> = localStorage): Ma
     .flatMap((key) => /^raftlab-steps\/(0|[1-9]\d{0,3})$/.exec(key)?.[1] ?? [])
     .map(Number)
     .sort((a, b) => a - b);
-  return new Map(indexes.map((index) => [index, storage.getItem(`${KEY}/${index}`)!]));
+  return new Map(indexes.map((index) => [index, upgradeDraft(index, storage.getItem(`${KEY}/${index}`)!)]));
 }
 
 /** Returns the name under which editTimes.ts records the changes of one draft. */
@@ -20,7 +21,7 @@ export const draftScope = (index: number): string => `draft/${index}`;
 /** Stores a draft, and returns its JSON. */
 export function writeDraft(index: number, files: Files): string {
   const text = JSON.stringify(files);
-  localStorage.setItem(`${KEY}/${index}`, text);
+  writeConverted(index, () => localStorage.setItem(`${KEY}/${index}`, text));
   return text;
 }
 

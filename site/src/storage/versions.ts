@@ -2,6 +2,7 @@
 // releases without versions can still open the current code.
 import type { Files } from '../grader/api.ts';
 import { newId, read, type Transaction, transact } from './database.ts';
+import { upgradeVersion } from './draftStore.stored.ts';
 import { countLost, sameFiles, sizeOf } from './files.ts';
 import { addPending, type PendingVersion, readPending, removePending } from './pendingVersions.ts';
 
@@ -234,5 +235,8 @@ export async function listVersions(scope: string): Promise<Version[]> {
 /** Returns a version's files, or undefined if the version was dropped. */
 export async function readVersion(id: string): Promise<Files | undefined> {
   const pending = readPending().find((version) => version.id === id);
-  return pending?.files ?? read(NAME, STORES, (db) => db.get('files', id));
+  const [version, files]: [Pick<Version, 'draft' | 'time'> | undefined, Files | undefined] = pending
+    ? [pending, pending.files]
+    : await read(NAME, STORES, (db) => Promise.all([db.get('versions', id), db.get('files', id)]));
+  return files && version?.draft !== undefined ? upgradeVersion(version.draft, version.time, files) : files;
 }

@@ -40,6 +40,8 @@ const en = {
   noOwnRaft: 'This browser hasn’t stored your steps. Download them there, and open the zip here.',
   useOwnRaft: 'Use that Raft',
   usesOwnRaft: 'This lab now runs on the Raft from your steps.',
+  givenCode: (file: string) =>
+    `${file} has our solutions of steps that you skipped, so this lab earns no tick. Replace that code and its “GIVEN” comments, or choose “Start over” in the menu ⋯.`,
   ownStore: 'This lab runs on your own kvsrv/. If that is unfinished, this lab’s tests fail too.',
   useGivenStore: 'Use our kvsrv',
   usesGivenStore: 'This lab now runs on our finished kvsrv/. See “Versions” for yours.',
@@ -177,7 +179,8 @@ const en = {
     'Your last changes were not saved, because the browser’s storage is full or blocked. Copy them elsewhere.',
   newerPage:
     'Another tab has a newer version of this website, so this tab no longer saves your edits. Reload it to see your files.',
-  otherTab: (copies: string) => `Another tab has changed the same text. Its version is kept here: ${copies}.`,
+  otherTab: (copies: string) =>
+    `Two tabs changed the same part of a file at once. The file has one version, and the other is kept here: ${copies}.`,
   /** The reasons for rejecting an import, by FolderErrorCode. */
   trouble: {
     'too-many': 'The folder exceeds the limit of 200 files.',
@@ -224,6 +227,8 @@ const zh: CodeMessages = {
   noOwnRaft: '浏览器里没有分步练习的代码。请在那里下载 zip，再在这里打开。',
   useOwnRaft: '使用那份 Raft',
   usesOwnRaft: '这个实验现在基于你分步写成的 Raft。',
+  givenCode: (file) =>
+    `${file} 里有你跳过的步骤的现成答案，所以这个实验不算你完成。请替换这些代码和其中的“GIVEN”注释，或在菜单 ⋯ 里选择“重新开始”。`,
   ownStore: '这个实验基于你自己写的 kvsrv/。如果它还没写完，这个实验的测试也会失败。',
   useGivenStore: '使用自带的 kvsrv',
   usesGivenStore: '这个实验现在基于自带的完整 kvsrv/。你写的那份见“版本”。',
@@ -354,7 +359,8 @@ const zh: CodeMessages = {
   notSaved: '浏览器的存储已满或被禁用，你最近的改动没有保存。请把它们存为 zip。',
   repairNotSaved: '浏览器的存储已满或被禁用，你最近的改动没有保存。请把它们复制到别处。',
   newerPage: '另一个标签页打开了本站的新版本，所以这个标签页不再保存你的改动。请重新加载页面来查看你的文件。',
-  otherTab: (copies) => `另一个标签页也改了同一段文字。它的版本保存在：${copies}。`,
+  otherTab: (copies) =>
+    `两个标签页同时修改了一个文件的同一部分。文件里是其中一个版本，另一个保存在：${copies}。`,
   trouble: {
     'too-many': '文件数超过了 200 个的上限。',
     'too-large': '文件总大小超过了 4 MiB 的上限。',

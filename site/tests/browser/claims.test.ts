@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { after, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Files } from '../../src/grader/api.ts';
-import { fillGap, solvedFolder } from '../../src/steps/folder.ts';
+import { fillGap, solvedFolder, startingFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 import { exerciseMessages } from '../../src/steps/messages.ts';
 import { cases } from '../cases.ts';
@@ -16,7 +16,15 @@ import { COMMAND_TIMEOUT_MS, GRADE } from '../tools.ts';
 import { Cli } from '../unit/graders.ts';
 import { openEmpty } from './browser.ts';
 import { drop } from './checkout.ts';
-import { readFolder, root, runTests, storeFolder, waitForCompiler, waitForSave } from './coding.ts';
+import {
+  importFiles,
+  readFolder,
+  root,
+  runTests,
+  storeFolder,
+  waitForCompiler,
+  waitForSave,
+} from './coding.ts';
 import { exercisePage } from './steps.ts';
 import { openWarmSite } from './warm.ts';
 
@@ -215,6 +223,52 @@ for (const seed of SEEDS)
     };
     await playRandomly(driver, seed, 1);
   });
+
+/** Opens the finale of a learner who has this draft and no tick. */
+async function openFinale(page: Page, url: string, draft: Files): Promise<void> {
+  const stored = {
+    'raftlab-progress-3': JSON.stringify({ raftlab: 'progress', version: 3, done: ['steps/finale'] }),
+    'raftlab-steps/0': JSON.stringify(draft),
+  };
+  await page.evaluate((entries) => void Object.assign(localStorage, entries), stored);
+  await page.goto(`${url}steps/#finale`);
+}
+
+test('the finale’s trials start again when another tab changes the code', async (t) => {
+  const { page, url } = await openProfile(t);
+  await openFinale(page, url, draftWith('original'));
+  assert.equal(await exercisePage(page).act(), 'Nothing was lost');
+  assert.equal(await page.locator('.trials .survived').count(), 3);
+
+  const other = await page.context().newPage();
+  await other.goto(`${url}steps/#${STEP_20.name}`);
+  await exercisePage(other).write(GAPS.wrong);
+  await other.close();
+  await page.locator('.prompt.question', { hasText: 'Five servers' }).waitFor();
+  assert.equal(await page.locator('.trials .survived').count(), 0);
+});
+
+test('the Raft lab gives no tick for the given code that the finale has brought there', async (t) => {
+  const { page, url } = await openProfile(t);
+  const hasTick = (): Promise<boolean> =>
+    page.evaluate(() => localStorage.getItem('raftlab-progress-3')!.includes('code/election'));
+  await openFinale(page, url, startingFolder(exerciseSet, exerciseSet.steps.length));
+  await page.getByRole('link', { name: 'Open the key/value lab' }).click();
+  await page.getByText('This lab now runs on the Raft from your steps').waitFor();
+  await waitForSave(page);
+
+  await page.goto(`${url}code/election/`);
+  await page.getByText('so this lab earns no tick').waitFor();
+  await waitForCompiler(page);
+  assert.match(await runTests(page), /^PASSED/);
+  assert.equal(await hasTick(), false);
+
+  await importFiles(page, draftWith('original'));
+  await page.getByText('so this lab earns no tick').waitFor({ state: 'detached' });
+  assert.equal(await hasTick(), false, 'the verdict is about the given code');
+  assert.match(await runTests(page), /^PASSED/);
+  assert.equal(await hasTick(), true);
+});
 
 const CORRECT = readFolder(`${root}grader/testdata/correct`);
 const FILE = 'raft/election.go';

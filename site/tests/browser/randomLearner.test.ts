@@ -5,6 +5,8 @@
 // Each edit adds a unique mark to a lab's main file, and the test predicts the marks of every lab. So it also notices
 // if an action changes another lab. A mark that an action has replaced must be in a version.
 //
+// A second learner, in stepsLearner.ts, tests the credit that the exercise page gives.
+//
 // SEEDS=1-50 runs more seeds, and SEEDS=21 only one. tests/unit/storage.test.ts covers two tabs and a failing storage.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
@@ -22,6 +24,8 @@ import { LAB_PARTS, MAIN_FILES } from '../../src/workbench/labs.ts';
 import { TEST_ALL } from '../cases.ts';
 import { clickMenuItem, importFiles, openFile, TOOLCHAIN, waitForCompiler, waitForSave } from './coding.ts';
 import { editorText, openProfile, press, typeLine, undo } from './learner.ts';
+import { type Picker, StepsLearner } from './stepsLearner.ts';
+import { openWarmSite } from './warm.ts';
 
 const STEPS = 40;
 const LABS = Object.keys(LAB_PARTS);
@@ -60,11 +64,19 @@ async function readVersions(page: Page): Promise<Files[]> {
   return [...versions.keys()].sort((a, b) => versions[b]!.time - versions[a]!.time).map((i) => files[i]!);
 }
 
+function seededPicker(seed: number): Picker {
+  let state = Math.imul(seed, 0x9e3779b9);
+  return (items) => {
+    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
+    return items[Math.floor((state / 2 ** 32) * items.length)]!;
+  };
+}
+
 class Learner {
   readonly log: string[] = [];
   private readonly page: Page;
   private readonly url: string;
-  private state: number;
+  private readonly pick: Picker;
   private lab = 'raft';
   /** The marks that each lab's main file must have, newest first. */
   private readonly marks: Record<string, string[]> = Object.fromEntries(LABS.map((lab) => [lab, []]));
@@ -74,14 +86,9 @@ class Learner {
   private undoable = 0;
 
   constructor(seed: number, page: Page, url: string) {
-    this.state = Math.imul(seed, 0x9e3779b9);
+    this.pick = seededPicker(seed);
     this.page = page;
     this.url = url;
-  }
-
-  private pick<T>(items: readonly T[]): T {
-    this.state = (Math.imul(this.state, 1664525) + 1013904223) >>> 0;
-    return items[Math.floor((this.state / 2 ** 32) * items.length)]!;
   }
 
   /** Prefers Raft, as learners do. */
@@ -334,3 +341,13 @@ const [first = 1, last = first] = (process.env['SEEDS'] ?? (TEST_ALL ? '1-3' : '
 for (let seed = first; seed <= last; seed++)
   test(`seed ${seed}: each lab has the learner’s latest code, and replaced code is in a version`, (t) =>
     withLearner(t, seed, (learner) => learner.work()));
+
+for (let seed = first; seed <= last; seed++)
+  test(`seed ${seed}: the ticks and the finale count only the steps that the learner has typed`, async (t) => {
+    const site = await openWarmSite({ reducedMotion: 'reduce' });
+    t.after(() => site.close());
+    const learner = await StepsLearner.open(site, seededPicker(seed));
+    await learner.work(TEST_ALL ? 3 : 1).catch((cause: unknown) => {
+      throw new Error(`failed after: ${learner.log.join(', ')}`, { cause });
+    });
+  });

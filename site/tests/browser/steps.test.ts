@@ -10,7 +10,7 @@ import type { Page } from 'playwright-core';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
 import { nextItem } from '../../src/lesson/curriculum.ts';
 import { ProgressStore } from '../../src/progress/progress.ts';
-import { addCodeUpTo, solvedFolder } from '../../src/steps/folder.ts';
+import { addCodeUpTo, solvedFolder, startingFolder } from '../../src/steps/folder.ts';
 import { encodeFolderLink } from '../../src/steps/link.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 import { withCluster } from '../../src/storage/realCluster.ts';
@@ -38,7 +38,7 @@ test('the website and grade init provide the same code for each exercise', async
     execFileSync(GRADE, ['init', '--lang', 'zh', '--step', `${number}`, join(dir, name)]);
     const terminal = readFolder(join(dir, name));
     assert.deepEqual(
-      { ...terminal, ...withCluster(solvedFolder(exerciseSet, number - 1), realCluster())! },
+      { ...terminal, ...withCluster(startingFolder(exerciseSet, number - 1), realCluster())! },
       terminal,
     );
     assert.deepEqual(addCodeUpTo(exerciseSet, terminal, 1), terminal);

@@ -3,9 +3,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { openDB } from 'idb';
+import type { Files } from '../../src/grader/api.ts';
 import { decodeBackup, encodeBackup } from '../../src/progress/backup.ts';
 import { emptyProgress, ProgressStore } from '../../src/progress/progress.ts';
+import { isGiven } from '../../src/steps/credit.ts';
+import { loadExercises } from '../../src/steps/load.ts';
 import { type AllCode, adoptCode, collectCode, noCode } from '../../src/storage/allCode.ts';
+import { readDrafts, writeDraft } from '../../src/storage/draftStore.ts';
+import { withoutGivenMarks } from '../../src/storage/givenMarks.ts';
 import { load, save } from '../../src/storage/labFolder.ts';
 import { REPAIR_FILE, writeRepair } from '../../src/storage/repairs.ts';
 import { listVersions, readVersion, type Version } from '../../src/storage/versions.ts';
@@ -171,6 +176,83 @@ for (const [release, versionCount] of Object.entries({ b3066cee: 8, '85545d8e': 
     assert.deepEqual(progress.done, new Set(saved.done));
   });
 }
+
+/** Returns the numbers of the exercises that are marked as given. */
+const markedIn = (files: Files): number[] =>
+  [
+    ...Object.values(files)
+      .join()
+      .matchAll(/\/\/ GIVEN (\d+)/g),
+  ]
+    .map((m) => Number(m[1]))
+    .sort();
+
+const storedDraft = async (): Promise<Files> => (await collectCode()).code.drafts[0]!;
+
+/** Loads a draft that started at step 4 from working code. The learner has then rewritten step 2. */
+async function loadGivenDraft() {
+  const dump = JSON.parse(readFileSync(savedFile('19d72072/storage.json'), 'utf8')) as StorageDump;
+  const browser = fakeBrowser();
+  await loadStorage(dump);
+  return { browser, dump, old: JSON.parse(dump.localStorage['raftlab-steps/0']!) as Files };
+}
+
+test('19d72072: a draft and its versions open whole, with marks on the given steps', async () => {
+  const { browser, dump, old } = await loadGivenDraft();
+  const draft = await storedDraft();
+  assert.deepEqual(markedIn(draft), [1, 2, 3]);
+  assert.deepEqual(withoutGivenMarks(draft), old);
+  assert.deepEqual(Object.fromEntries(browser.texts), dump.localStorage, 'reading writes nothing');
+
+  const { steps } = await loadExercises('en', true);
+  assert.deepEqual(
+    steps.filter((s) => isGiven(s, draft)).map((s) => s.number),
+    [1, 3],
+  );
+
+  writeDraft(0, draft);
+  const { id } = (await listVersions('steps')).find(({ reason }) => reason === 'deletion')!;
+  const version = (await readVersion(id))!;
+  assert.deepEqual(markedIn(version), [1, 2, 3]);
+  const { stores } = dump.indexedDB.find(({ name }) => name === 'raftlab-versions')!;
+  assert.deepEqual(withoutGivenMarks(version), stores['files']![id]);
+});
+
+test('19d72072: an open tab of that release can still edit the draft, and keeps its count', async () => {
+  const { browser, old } = await loadGivenDraft();
+  browser.texts.set('raftlab-steps/0', JSON.stringify({ ...old, 'notes.txt': 'from the old tab' }));
+  const draft = await storedDraft();
+  assert.deepEqual([markedIn(draft), draft['notes.txt']], [[1, 2, 3], 'from the old tab']);
+
+  writeDraft(0, draft);
+  assert.equal(browser.texts.get('raftlab-given/0'), '3');
+});
+
+test('19d72072: a removed mark stays away, but only if the edit was stored', async (t) => {
+  const { browser, old } = await loadGivenDraft();
+  const store = browser.texts.set.bind(browser.texts);
+  const setItem = t.mock.method(browser.texts, 'set', (key: string, text: string) => {
+    if (text.length > 100) throw new DOMException('full', 'QuotaExceededError');
+    return store(key, text);
+  });
+  assert.throws(() => writeDraft(0, old), /full/);
+  assert.deepEqual(markedIn(await storedDraft()), [1, 2, 3]);
+
+  setItem.mock.restore();
+  const written = writeDraft(0, old);
+  assert.equal(readDrafts().get(0), written);
+});
+
+test('19d72072: its backup opens whole, and adds no unmarked copy of a draft to the same browser', async () => {
+  const { browser, old } = await loadGivenDraft();
+  const { code } = decodeBackup(readFileSync(savedFile('19d72072/backup.json'), 'utf8'));
+  await adoptCode(code);
+  assert.deepEqual((await collectCode()).code.drafts.map(markedIn), [[1, 2, 3]]);
+
+  browser.clear();
+  await adoptCode(code);
+  assert.deepEqual((await collectCode()).code.drafts, [old]);
+});
 
 test('the drafts in a backup of version 2 decide which exercises are finished, as in a profile', () => {
   const done = ['steps/candidate', 'code/election', 'code/agreement'];

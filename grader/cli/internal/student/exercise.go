@@ -71,7 +71,7 @@ func (c *Commands) initExercise(dir string, n int) error {
 	if err := cmp.Or(checkExerciseNumber("--step", n), c.checkEmpty(dir, command)); err != nil {
 		return err
 	}
-	edits := append(steps.Folder(n-1, c.Lang).AddTo(dir), setExercise(dir, n))
+	edits := append(steps.StartingFolder(n-1, c.Lang).AddTo(dir), setExercise(dir, n))
 	if err := c.disk.Apply(edits...); err != nil {
 		return errNoSkeleton(err)
 	}

@@ -235,6 +235,17 @@ func Folder(solved int, lang string) Files {
 	return files
 }
 
+// StartingFolder returns the Folder of a learner who skips the solved exercises. Each of their gaps begins with the
+// comment "// GIVEN n", so that the website gives the learner no credit for that code.
+func StartingFolder(solved int, lang string) Files {
+	files := Folder(solved, lang)
+	for _, s := range All()[:solved] {
+		indent := s.Solution[:len(s.Solution)-len(strings.TrimLeft(s.Solution, "\t"))]
+		files.fill(s, fmt.Sprintf("%s// GIVEN %d\n%s", indent, s.Number, s.Solution))
+	}
+	return files
+}
+
 // span returns the byte offsets of the code between an exercise's marker comments. Both are 0 if the learner removed a
 // marker.
 func (files Files) span(s Exercise) (from, to int) { return files.blameFolder().Span(s.Number) }
