@@ -1,5 +1,5 @@
 // Adds the marks of givenMarks.ts to the drafts and versions of releases up to 0.15. Those releases stored the number
-// of a draft's given exercises beside it, under "raftlab-given/N". Their backups and zips lack that number.
+// of a draft's given exercises separately, under "raftlab-given/N". Their backups and zips lack that number.
 //
 // The number is only read, because an open tab of such a release still needs it. That tab keeps the marks, which are
 // ordinary comments. A draft gets its marks whenever it is read, until this release writes it. From then on, a missing
