@@ -21,19 +21,20 @@ export function findHint(model: Model, state: ClusterState): Hint | undefined {
   const majority = findSides(model.servers, isCut)
     .map((side) => side.filter((i) => nodes[i]!.up))
     .find((side) => side.length > model.servers / 2);
-  if (!majority) return undefined;
+  // With a cut link inside the majority, an election or a commit might never succeed.
+  if (!majority || majority.some((i) => majority.some((j) => i !== j && isCut(i, j)))) return undefined;
 
   const leaders = leadersOf(state, model.servers);
   // A shared run may change the membership. A majority of the servers then proves nothing.
   if (leaders.some((i) => model.members(i, nodes[i]!).join() !== String(model.servers))) return undefined;
 
-  const leader = leaders.find((i) => majority.includes(i));
+  // A leader of an earlier term steps down as soon as it hears from the majority.
+  const newestTerm = Math.max(...majority.map((i) => nodes[i]!.term));
+  const leader = leaders.find((i) => majority.includes(i) && nodes[i]!.term === newestTerm);
   const old = leaders.find((i) => !majority.includes(i));
   if (old === undefined) {
     if (leader === undefined) return undefined;
-    const outdated = majority.find(
-      (i) => !isCut(leader, i) && !isCut(i, leader) && conflicts(nodes[i]!, nodes[leader]!),
-    );
+    const outdated = majority.find((i) => conflicts(nodes[i]!, nodes[leader]!));
     return outdated === undefined ? undefined : { step: 'awaitReplacement', old: outdated, leader };
   }
 

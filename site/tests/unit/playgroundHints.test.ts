@@ -29,6 +29,10 @@ const CASES: [steps: string[], wanted: Hint | undefined][] = [
   [[CUT, 'timeOut S1', RUN, 'propose S1 1 y', RUN, 'propose S0 1 x'], { step: 'heal', old: 0, leader: 1 }],
   [[...COMMITTED, 'healAll'], { step: 'awaitReplacement', old: 0, leader: 1 }],
   [[...COMMITTED, 'healAll', RUN, RUN], undefined],
+  // S0 rejoins the majority as the leader of an earlier term.
+  [[...COMMITTED, 'healAll', 'partition S1/rest', 'propose S1 1 z'], { step: 'awaitElection', old: 1 }],
+  // Nobody hears S1 and S2, so S3 and S4 can't elect a leader.
+  [[CUT, 'propose S0 1 x', 'cut S1 all', 'cut S2 all'], undefined],
 ];
 
 for (const [steps, wanted] of CASES)
