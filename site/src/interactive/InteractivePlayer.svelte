@@ -29,7 +29,6 @@
     | 'details'
     | 'pauseWhenIdle'
     | 'taskRuns'
-    | 'speaksEvents'
     | 'panel'
     | 'hint'
     | 'view'

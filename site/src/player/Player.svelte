@@ -99,8 +99,6 @@
     tools?: Snippet | undefined;
     /** Replaces the caption below the cluster view. */
     customCaption?: Snippet | undefined;
-    /** Whether events are spoken. By default they aren't while `customCaption` tells the story instead. */
-    speaksEvents?: boolean;
     /**
      * Content to show in the first tab instead of the log table. It is used for a student's servers, which don't
      * report their logs. The snippet `body` receives the cluster's state and the number of records played.
@@ -138,7 +136,6 @@
     actions,
     tools,
     customCaption,
-    speaksEvents,
     panel,
     hint,
     view = $bindable('logs'),
@@ -302,7 +299,8 @@
     else narrator.tellNow(text, topic);
   }
 
-  const isSpeaking = $derived(speaksEvents ?? !customCaption);
+  /** Events aren't spoken while `customCaption` tells the story instead. */
+  const isSpeaking = $derived(!customCaption);
   /** The event of the previous caption. It returns after an idle period, but is no longer news. */
   let previousEvent: Mark | undefined;
   /** The caption and the banner with which the player opens are not news. */
