@@ -33,7 +33,7 @@
   let { name, lesson, stories, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const playgroundText = $derived(interactiveMessages(lang));
+  const interactiveText = $derived(interactiveMessages(lang));
   /** The player component, or null until its code is loaded. */
   let View = $state.raw<typeof LessonStage | null>(null);
   let playerError = $state('');
@@ -218,8 +218,8 @@
   {#if ready && (playerError || lessonState.clusterError)}
     <p class="notice" role="alert">
       {lessonState.clusterError === 'no-wasm'
-        ? playgroundText.noWasm
-        : playgroundText.failed(playerError || lessonState.clusterError)}
+        ? interactiveText.noWasm
+        : interactiveText.failed(playerError || lessonState.clusterError)}
     </p>
   {:else if ready && lessonState.session && View}
     {#key lessonState.session}
@@ -257,6 +257,6 @@
       />
     {/key}
   {:else}
-    <p class="loading" data-loading={View ? undefined : ''}>{playgroundText.loading}</p>
+    <p class="loading" data-loading={View ? undefined : ''}>{interactiveText.loading}</p>
   {/if}
 </div>

@@ -31,7 +31,7 @@
   let { lesson, task, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const playgroundText = $derived(interactiveMessages(lang));
+  const interactiveText = $derived(interactiveMessages(lang));
   let ready = $state(false);
   onMount(() => {
     ready = true;
@@ -228,7 +228,7 @@
           <h4>{head}</h4>
           <ol>
             {#each lines as line, i (i)}
-              <li>{actionTextWithRoles(playgroundText, line)}</li>
+              <li>{actionTextWithRoles(interactiveText, line)}</li>
             {/each}
           </ol>
         </div>
@@ -276,7 +276,7 @@
     <p class="quiet">{m.solving}</p>
   {/if}
   {#if active && lessonState.solutionError}
-    {const text = $derived(m.solutionFailed(playgroundText.refusals[lessonState.solutionError]))}
+    {const text = $derived(m.solutionFailed(interactiveText.refusals[lessonState.solutionError]))}
     <p>{text}</p>
     <Announce {text} />
   {/if}
