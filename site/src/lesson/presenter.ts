@@ -35,7 +35,8 @@ export class Presenter {
   /** Shows the blocks up to and including `blockIndex`, and hides the rest. */
   show(blockIndex: number): void {
     this.blockIndex = blockIndex;
-    for (const [i, e] of this.blocks().entries()) e.classList.toggle('later', i > blockIndex);
+    // A class would get lost, because Svelte rewrites the classes of a task or question whenever its state changes.
+    for (const [i, e] of this.blocks().entries()) e.toggleAttribute('data-later', i > blockIndex);
     this.blocks()[blockIndex]?.scrollIntoView({ block: 'center' });
   }
 
@@ -64,6 +65,6 @@ export class Presenter {
 
   end(): void {
     document.documentElement.classList.remove('presenting');
-    for (const e of document.querySelectorAll('.later')) e.classList.remove('later');
+    for (const e of document.querySelectorAll('[data-later]')) e.removeAttribute('data-later');
   }
 }

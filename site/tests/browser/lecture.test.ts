@@ -44,3 +44,17 @@ test('one key shows the next part, solves a task or answers a question', async (
   assert.deepEqual(errors, []);
   await page.close();
 });
+
+test('a block that the teacher has not revealed stays hidden when its state changes', async (t) => {
+  const own = await openSite({ serviceWorkers: 'block' });
+  t.after(() => own.close());
+  const { page } = await own.open('lessons/10-divergence/#question-may-it-be-dropped');
+  const question = page.locator('[data-question=may-it-be-dropped][data-ready]');
+  await question.waitFor();
+  await page.getByRole('button', { name: 'Present' }).click();
+  assert.equal(await question.isVisible(), false);
+
+  await question.locator('[data-correct] input').evaluate((input: HTMLElement) => input.click());
+  await question.and(page.locator('.done')).waitFor({ state: 'attached' });
+  assert.equal(await question.isVisible(), false);
+});
