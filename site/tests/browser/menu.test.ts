@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { ENGINE_VERSION, encodeLink } from '../../src/cluster/share.ts';
 import { emptyClusterScript } from '../../src/playground/scenarios.ts';
 import { openSite, type Site } from './browser.ts';
-import { PHONE } from './pages.ts';
+import { PHONE, SMALL_PHONE } from './pages.ts';
 import { hash, openLink } from './playground.ts';
 
 let site: Site;
@@ -89,7 +89,7 @@ for (const [name, path] of [
 }
 
 for (const [name, options] of [
-  ['a phone', { viewport: PHONE, hasTouch: true }],
+  ['a phone', { viewport: SMALL_PHONE, hasTouch: true }],
   ['a laptop', { viewport: { width: 1280, height: 720 } }],
 ] as const) {
   test(`on ${name}, the playground’s menu covers no server, short or expanded`, async (t) => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { DEFAULT_VIEWPORT, openSite } from './browser.ts';
-import { PHONE } from './pages.ts';
+import { SMALL_PHONE } from './pages.ts';
 
 /** The words by which a visitor recognizes each hint, and the buttons that it names. A pattern captures a server. */
 const WORDS = {
@@ -34,7 +34,7 @@ async function readHint(page: Page, pattern: RegExp): Promise<string> {
 
 for (const [lang, options] of [
   ['en', { viewport: DEFAULT_VIEWPORT }],
-  ['zh', { viewport: PHONE, hasTouch: true }],
+  ['zh', { viewport: SMALL_PHONE, hasTouch: true }],
 ] as const) {
   test(`the hints lead to the old leader’s replaced entry (${lang}, ${options.viewport.width} px)`, async (t) => {
     const site = await openSite({ serviceWorkers: 'block', ...options });

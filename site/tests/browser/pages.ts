@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core';
 /** The budget for a page's compressed downloads, excluding .wasm files. */
 export const MAX_PAGE_BYTES = 230_000;
 export const PHONE = { width: 390, height: 844 };
+export const SMALL_PHONE = { width: 390, height: 720 };
 
 /** Waits until the interactive parts of a page work. */
 export async function waitForHydration(page: Page, path: string): Promise<void> {
