@@ -1,27 +1,31 @@
 // Decides which of the exercises' code is the learner's own work. A gap that opened solved has a mark (givenMarks.ts).
-// Every gap without one is the learner's, because a natural answer often has exactly our lines.
+// Every gap without one is the learner's, because a natural answer often has exactly our lines. For the same reason, a
+// learner can claim a gap by deleting its mark.
 import type { Files } from '../grader/api.ts';
 import type { CourseItem } from '../lesson/curriculum.ts';
 import { addedLines } from '../storage/files.ts';
-import { hasGivenMark, withoutGivenMark } from '../storage/givenMarks.ts';
+import { hasGivenMark } from '../storage/givenMarks.ts';
 import type { Exercise } from './exercises.ts';
 import { findGap } from './folder.ts';
 
 /** Counts the lines of `code` that `other` lacks. Blank lines don't count. */
 const countAdded = (code: string, other: string): number => addedLines(code, other).match(/.+/g)?.length ?? 0;
 
+const withoutComments = (code: string): string => code.replace(/\/\/.*/g, '');
+
 const codeOf = (exercise: Exercise, files: Files): string => findGap(exercise, files)?.code ?? '';
 
 /**
  * Reports whether an exercise's gap has our solution. A learner who replaces some of our lines has written the exercise,
- * even if the mark is still there. One who only adds a print, or only deletes a line, has not.
+ * even if the mark is still there. One who only adds a print, deletes a line or edits comments has not.
  */
 export function isGiven(exercise: Exercise, files: Files): boolean {
   const marked = codeOf(exercise, files);
   if (!hasGivenMark(marked)) return false;
 
-  const code = withoutGivenMark(marked);
-  return countAdded(exercise.solution, code) === 0 || countAdded(code, exercise.solution) === 0;
+  const code = withoutComments(marked);
+  const solution = withoutComments(exercise.solution);
+  return countAdded(solution, code) === 0 || countAdded(code, solution) === 0;
 }
 
 export const findOwnExercises = (exercises: Exercise[], files: Files): Exercise[] =>
@@ -31,7 +35,8 @@ export const findOwnExercises = (exercises: Exercise[], files: Files): Exercise[
 export function countWrittenLines(exercises: Exercise[], files: Files): number {
   const counts = findOwnExercises(exercises, files).map((exercise) => {
     const code = codeOf(exercise, files);
-    return countAdded(withoutGivenMark(code), hasGivenMark(code) ? exercise.solution : exercise.given);
+    if (!hasGivenMark(code)) return countAdded(code, exercise.given);
+    return countAdded(withoutComments(code), withoutComments(exercise.solution));
   });
   return counts.reduce((sum, count) => sum + count, 0);
 }

@@ -29,9 +29,7 @@ export const addGivenMarks = (files: Files, count: number): Files =>
     ),
   );
 
-export const withoutGivenMark = (code: string): string => code.replace(MARK, '');
-
-export const withoutGivenMarks = (files: Files): Files => mapGoFiles(files, withoutGivenMark);
+export const withoutGivenMarks = (files: Files): Files => mapGoFiles(files, (code) => code.replace(MARK, ''));
 
 export const hasGivenMark = (code: string): boolean => code.search(MARK) >= 0;
 

@@ -66,6 +66,8 @@ for (const [what, edit, lineCount] of [
   ['rewrites one line below the mark', (code) => code.replace('rf.currentTerm++', 'rf.currentTerm += 1'), 1],
   ['adds a print', (code) => `println()\n${code}`, 0],
   ['deletes a line', (code) => code.replace('rf.votes = 1', ''), 0],
+  ['takes a note', (code) => code.replace('rf.votes = 1', 'rf.votes = 1 // my own vote'), 0],
+  ['comments out a line', (code) => code.replace('rf.votes = 1', '// rf.votes = 1'), 0],
   ['gets Windows line endings', (code) => code.replaceAll('\n', '\r\n'), 0],
 ] satisfies [string, (code: string) => string, number][])
   test(`the credit of a learner who ${what} in a given step`, () => {
