@@ -39,7 +39,7 @@ const en = {
   examParts: 'The lab describes the tests:',
   skipped: 'This needs code that you haven’t written yet:',
   givenStep: (n: number) =>
-    `This step opened solved, and our code earns no tick. To write it yourself, delete the lines between STEP ${n} and END ${n}.`,
+    `This step opened solved, and our code earns no tick. To write it yourself, delete everything between STEP ${n} and END ${n}, including the comment GIVEN ${n}.`,
   givenChapter: 'This chapter’s steps opened solved, so testing them earns no tick.',
   rules: 'Rules so far',
   paper: 'The Raft paper has all rules in Figure 2.',
@@ -187,8 +187,8 @@ const zh: typeof en = {
   examParts: '测试的说明见：',
   skipped: '这里要用到你还没写的代码：',
   givenStep: (n) =>
-    `这一步已经填好了现成的答案，不算你完成。想自己写的话，请删掉 STEP ${n} 和 END ${n} 之间的各行。`,
-  givenChapter: '本章各步用的都是现成的答案，所以测试通过也不算你完成。',
+    `这一步已经填好了现成的答案，不计入你的进度。想自己写的话，请删掉 STEP ${n} 和 END ${n} 之间的全部内容，包括注释 GIVEN ${n}。`,
+  givenChapter: '本章各步用的都是现成的答案，所以即使通过测试，也不计入你的进度。',
   rules: '目前的规则',
   paper: '全部规则见 Raft 论文的图 2。',
 

@@ -41,7 +41,7 @@ const en = {
   useOwnRaft: 'Use that Raft',
   usesOwnRaft: 'This lab now runs on the Raft from your steps.',
   givenCode: (file: string) =>
-    `${file} has our solutions of steps that you skipped, so this lab earns no tick. Replace that code and its “GIVEN” comments, or choose “Start over” in the menu ⋯.`,
+    `${file} has “GIVEN” comments from steps that opened solved, so this lab earns no tick. Delete each comment once you have written its step yourself, or choose “Start over” in the menu ⋯.`,
   ownStore: 'This lab runs on your own kvsrv/. If that is unfinished, this lab’s tests fail too.',
   useGivenStore: 'Use our kvsrv',
   usesGivenStore: 'This lab now runs on our finished kvsrv/. See “Versions” for yours.',
@@ -228,7 +228,7 @@ const zh: CodeMessages = {
   useOwnRaft: '使用那份 Raft',
   usesOwnRaft: '这个实验现在基于你分步写成的 Raft。',
   givenCode: (file) =>
-    `${file} 里有你跳过的步骤的现成答案，所以这个实验不算你完成。请替换这些代码和其中的“GIVEN”注释，或在菜单 ⋯ 里选择“重新开始”。`,
+    `${file} 里还有标记现成答案的“GIVEN”注释，所以这个实验不计入你的进度。请自己写出这些步骤，再删掉注释；也可以在菜单 ⋯ 里选择“重新开始”。`,
   ownStore: '这个实验基于你自己写的 kvsrv/。如果它还没写完，这个实验的测试也会失败。',
   useGivenStore: '使用自带的 kvsrv',
   usesGivenStore: '这个实验现在基于自带的完整 kvsrv/。你写的那份见“版本”。',
