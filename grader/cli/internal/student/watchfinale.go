@@ -66,6 +66,9 @@ func (s *finaleWatch) page() screen.Page {
 	var b strings.Builder
 
 	head := words.Built
+	if own, _ := steps.Read(s.g.source.Dir); own.HasGivenMark() { // the build reports unreadable files
+		head = c.Tr("This Raft is complete", "这个 Raft 完成了")
+	}
 	switch {
 	case s.hasPassed():
 		r.writeText(&b, words.Passed+"\n"+s.headline())

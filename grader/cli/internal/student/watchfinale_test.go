@@ -53,6 +53,25 @@ func TestFinaleMentionsAZipOnlyWhileItHasTheCurrentCode(t *testing.T) {
 	}
 }
 
+func TestFinaleDoesNotCreditGivenCode(t *testing.T) {
+	c, g := finishedFolder(t)
+	session := &watchSession{c: c, g: g, f: &gradeFlags{}, stdout: io.Discard}
+	finale := &finaleWatch{labWatch: labWatch{watchSession: session}, steps: &stepsWatch{watchSession: session}}
+	built := steps.FinaleIn("en").Built
+	if text := finale.text(); !strings.Contains(text, built) {
+		t.Errorf("the page for the learner's own code lacks %q:\n%s", built, text)
+	}
+
+	const file = "raft/election.go"
+	given := steps.StartingFolder(len(steps.All()), "en")[file]
+	if err := os.WriteFile(filepath.Join(g.source.Dir, file), []byte(given), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if text := finale.text(); strings.Contains(text, built) {
+		t.Errorf("the page for given code says %q:\n%s", built, text)
+	}
+}
+
 func TestAChangedProgramOfAnEarlierReleaseIsPointedOut(t *testing.T) {
 	c, g := finishedFolder(t)
 	dir := g.source.Dir

@@ -236,7 +236,7 @@ func Folder(solved int, lang string) Files {
 }
 
 // StartingFolder returns the Folder of a learner who skips the solved exercises. Each of their gaps begins with the
-// comment "// GIVEN n", so that the website gives the learner no credit for that code.
+// comment "// GIVEN n", so that neither the website nor the finale credits the learner with that code.
 func StartingFolder(solved int, lang string) Files {
 	files := Folder(solved, lang)
 	for _, s := range All()[:solved] {
@@ -244,6 +244,13 @@ func StartingFolder(solved int, lang string) Files {
 		files.fill(s, fmt.Sprintf("%s// GIVEN %d\n%s", indent, s.Number, s.Solution))
 	}
 	return files
+}
+
+var givenMark = regexp.MustCompile(`(?m)^[ \t]*// GIVEN \d+\r?$`)
+
+// HasGivenMark reports whether the files still have one of the comments that StartingFolder writes.
+func (files Files) HasGivenMark() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(files)), givenMark.MatchString)
 }
 
 // span returns the byte offsets of the code between an exercise's marker comments. Both are 0 if the learner removed a
