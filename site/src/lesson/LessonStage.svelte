@@ -56,7 +56,7 @@
       return story !== null;
     },
     layOut: (cuts, view) => layOutScenario(scenario, model, cuts, view),
-    scenery: (state, layout) => drawScenery(scenario, model, state, layout, lang, spotlight !== null),
+    scenery: (state, t, layout) => drawScenery(scenario, model, state, t, layout, lang, spotlight !== null),
     spotlight: (state) => spotlight?.at(state) ?? null,
     nextIndexes: (state) => (scenario.draws?.includes('nextIndex') ? nextIndexes(model, state) : []),
   });

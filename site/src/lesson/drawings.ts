@@ -21,6 +21,8 @@ import { drawWatch, WATCH_HEIGHT } from './watch.ts';
 interface Frame extends Texts {
   model: Model;
   state: ClusterState;
+  /** The playback position in virtual ns. `state.t` is only the time of the last record before it. */
+  t: number;
   layout: Layout;
   /** Whether a story's labels describe the events. */
   narrated: boolean;
@@ -61,11 +63,20 @@ export function drawScenery(
   scenario: Scenario,
   model: Model,
   state: ClusterState,
+  t: number,
   layout: Layout,
   lang: Lang,
   narrated: boolean,
 ): Scenery {
-  const frame = { model, state, layout, narrated, player: playerMessages(lang), stage: stageMessages(lang) };
+  const frame = {
+    model,
+    state,
+    t,
+    layout,
+    narrated,
+    player: playerMessages(lang),
+    stage: stageMessages(lang),
+  };
   const scenery = drawCluster(scenario, frame);
   if (!scenario.watch) return scenery;
   const watched = drawWatch(scenario.watch, frame, scenery);
@@ -110,14 +121,14 @@ function wiresBetween(frame: Frame, pairs: [number, number][]): NonNullable<Scen
     }));
 }
 
-function clientActor({ model, state, layout, stage }: Frame, node: number): Actor {
+function clientActor({ model, state, t, layout, stage }: Frame, node: number): Actor {
   // A ring has only a low strip for its clients.
   const radius = layout.arrangement === 'ring' ? 20 : layout.radius;
   const actor: Actor = { shape: 'person', radius, colour: clientColour(model, node), status: 'ready' };
   const pending = [...state.operations.values()].find((o) => o.client === node && !o.result);
-  if (!pending || state.t - pending.invoked < STALLED_NS) return actor;
+  if (!pending || t - pending.invoked < STALLED_NS) return actor;
 
-  const caption = stage.waiting(((state.t - pending.invoked) / 1e9).toFixed(1));
+  const caption = stage.waiting(((t - pending.invoked) / 1e9).toFixed(1));
   return {
     ...actor,
     status: 'stalled',

@@ -140,7 +140,7 @@
     return nodes.map((_, i) => describeCuts(m, model, cut, i));
   });
   const aligned = $derived(layout.arrangement === 'rows');
-  const scenery = $derived(stage?.scenery(cluster, layout) ?? {});
+  const scenery = $derived(stage?.scenery(cluster, t, layout) ?? {});
 
   /** The pairs of running servers whose link works in both directions. */
   const links = $derived.by(() => {

@@ -41,7 +41,7 @@ export interface Stage {
   /** Whether the space-time diagram zooms out to keep the start of the run in view. */
   readonly showsWholeRun: boolean;
   layOut(cuts: Uint8Array, view: View): Layout;
-  scenery(state: ClusterState, layout: Layout): Scenery;
+  scenery(state: ClusterState, t: number, layout: Layout): Scenery;
   /** Returns null unless a sentence is being narrated. */
   spotlight(state: ClusterState): Spotlight | null;
   /** Returns the positions at which to mark the leader's nextIndex for each follower. */

@@ -60,7 +60,7 @@ async function play({ scenario, story }: Telling): Promise<Recording & { sceneri
   const sceneries = story.map(({ until }) => {
     const state = model.stateAfter(model.countAt(until * 1e6));
     const layout = layOutScenario(scenario, model, state.cut, { width: 760, height: 500, inset: 0 });
-    return drawScenery(scenario, model, state, layout, 'en', true);
+    return drawScenery(scenario, model, state, until * 1e6, layout, 'en', true);
   });
   return { model, claimsAt, sceneries };
 }

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
 import { findFalseClaimsAt } from '../../src/lesson/claims.ts';
+import { drawScenery, layOutScenario } from '../../src/lesson/drawings.ts';
 import { scenarioOf, scriptOf, solutionActions } from '../../src/lesson/scenarios.ts';
 import { findEnding, MAX_ENDING_NS } from '../../src/lesson/taskEnding.ts';
 import { Kind } from '../../src/player/trace.ts';
@@ -87,6 +88,21 @@ test('a task ends at the first instant with its picture, or else after a limited
   assert.ok(ending > solvedAt && findFalseClaimsAt(task.ends, model, ending - 1).length > 0);
   assert.equal(findEnding(task.ends, model, solvedAt, ending - 1), null);
   assert.equal(findEnding({ S0: 'down' }, model, solvedAt, model.end), solvedAt + MAX_ENDING_NS);
+});
+
+test('a task that waits for three seconds ends on a client that has waited as long', async () => {
+  const { lesson, task } = TASKS.find((t) => t.name === '02-split-brain: wait-for-both')!;
+  const learner = await SimulatedLearner.open(engine, lesson, task);
+  await learner.play(task.solution);
+  await learner.waitForGoal(15_000);
+  const ending = await learner.runToEnding();
+
+  const { model } = learner;
+  const scenario = scenarioOf(lesson, task);
+  const state = model.stateAfter(model.countAt(ending));
+  const layout = layOutScenario(scenario, model, state.cut, { width: 760, height: 500, inset: 0 });
+  const { actors } = drawScenery(scenario, model, state, ending, layout, 'en', false);
+  assert.equal(actors?.[model.servers]?.caption, 'waiting 3.0 s');
 });
 
 test('every lesson counts its servers from S0, as the exercises do', () => {

@@ -177,7 +177,7 @@ for (const [device, view] of Object.entries({
         card: nodeCards.card(scenario.draws ?? [], i, state, state.t),
       }));
 
-      const scenery = drawScenery(scenario, model, state, layout, lang, true);
+      const scenery = drawScenery(scenario, model, state, state.t, layout, lang, true);
       const reserved = sceneryBoxes(
         layout,
         scenery,
