@@ -208,7 +208,7 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 
 # The scripts of grader/cli print the stored reports and the clinic's studies, so those come first.
 golden: reports ## rewrite the expected outputs in testdata and in the guides
-	$(GO_TEST) ./raft ./grader/submission ./grader/internal/course/intake -update
+	$(GO_TEST) ./raft ./grader/submission ./grader/internal/course/intake ./internal/dev/pagetypes -update
 	$(GO_TEST) ./grader/batch -run '^Test(UploadCases|RealMoodleFiles|RefusedTablesAndSettings|WordingOfQuestionsAboutTables)$$' -update
 	$(GO_TEST) ./grader/internal/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
 	$(GO_TEST) ./grader/cli/internal/student -run '^TestSearch' -update

@@ -52,10 +52,13 @@ func (p *ReplayPage) WriteJSON(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return json.NewEncoder(w).Encode(struct {
-		*runInfo
-		Trace []byte `json:"trace"`
-	}{p.buildRunInfo(t), p.Trace})
+	return json.NewEncoder(w).Encode(recordedRun{p.buildRunInfo(t), p.Trace})
+}
+
+// A recordedRun is a run with its trace file.
+type recordedRun struct {
+	*runInfo
+	Trace []byte `json:"trace"`
 }
 
 // name returns "part/test", or only the test's name if it belongs to no part, as in a lesson.

@@ -6,11 +6,8 @@ package web
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"strings"
-	"syscall/js"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -24,58 +21,62 @@ import (
 )
 
 // listCheckout implements the JavaScript function contents(files). It returns the checkout's year, labs and parts.
-func (a *app) listCheckout(args []js.Value) (any, error) {
-	var files map[string]string
-	if err := json.Unmarshal([]byte(args[0].String()), &files); err != nil {
-		return nil, fmt.Errorf("the files: %w", err)
-	}
+func (a *app) listCheckout(files map[string]string) (courselabs.Contents, error) {
 	checkout, err := toFS(files)
 	if err != nil {
-		return nil, err
+		return courselabs.Contents{}, err
 	}
 
 	var all []*grader.Lab
 	for _, name := range labs.Names {
 		lab, err := a.openLab(name)
 		if err != nil {
-			return nil, err
+			return courselabs.Contents{}, err
 		}
 		all = append(all, lab)
 	}
 
 	contents, err := courselabs.List(checkout, all)
 	if err != nil {
-		return nil, err
+		return courselabs.Contents{}, err
 	}
-	return toJSON(contents), nil
+	return *contents, nil
+}
+
+// An analysis is the result of the JavaScript function analyze().
+type analysis struct {
+	Problems []view.Problem `json:"problems"`
+	// Test is the test to fix first, and Failure its explained failure. Both are empty if no test failed.
+	Test    string        `json:"test,omitempty"`
+	Failure *view.Failure `json:"failure,omitempty"`
 }
 
 // analyze implements the JavaScript function analyze(outcomes, milliseconds, onReference). It explains the failures,
 // and keeps the result for report(). The second argument is the duration of the grading. The optional third one is the
 // module of the same service on the reference Raft. It returns the problems, and the failure to fix first.
-func (a *app) analyze(args []js.Value) (any, error) {
-	res, err := a.verdictOf(args[0].String())
+func (a *app) analyze(outcomes outcomeList, milliseconds float64, onReference lazyBytes) (analysis, error) {
+	res, err := a.verdictOf(outcomes)
 	if err != nil {
-		return nil, err
+		return analysis{}, err
 	}
-	res.Timing.Run = time.Duration(args[1].Int()) * time.Millisecond
+	res.Timing.Run = time.Duration(milliseconds) * time.Millisecond
 	res.Timing.Total += res.Timing.Run
 
 	options := explain.Options{Causes: true, Variables: true, Vet: a.vetFindings}
-	if module := args[2]; module.Truthy() {
-		options.OnReference = func() (*grader.Program, error) { return a.loadOnReference(bytesFromJS(module)) }
+	if onReference != nil {
+		options.OnReference = func() (*grader.Program, error) { return a.loadOnReference(onReference()) }
 	}
 	if err := explain.Failures(context.Background(), a.program, res, options); err != nil {
-		return nil, err
+		return analysis{}, err
 	}
 
 	a.analyzed = res
-	analysis := map[string]any{"problems": view.Problems(res)}
+	out := analysis{Problems: view.Problems(res)}
 	if t := report.FixFirst(res); t != nil {
-		analysis["test"] = t.Part + "/" + t.Name
-		analysis["failure"] = view.ForPage(t.Failure)
+		out.Test = t.Part + "/" + t.Name
+		out.Failure = view.ForPage(t.Failure)
 	}
-	return toJSON(analysis), nil
+	return out, nil
 }
 
 // loadOnReference loads a module that contains the open program's service on top of the reference Raft.
@@ -97,19 +98,19 @@ var errNotAnalyzed = errors.New("no result was analyzed")
 
 // addWarnings implements the JavaScript function warn(). It adds the data races to the result of analyze(), and also
 // the findings of vet if all tests passed. Its result is that of races().
-func (a *app) addWarnings([]js.Value) (any, error) {
+func (a *app) addWarnings() (raceCheck, error) {
 	res := a.analyzed
 	if res == nil {
-		return nil, errNotAnalyzed
+		return raceCheck{}, errNotAnalyzed
 	}
 
 	if err := grader.FindRaces(context.Background(), a.program, res, grader.Options{Workers: 1}); err != nil {
-		return nil, err
+		return raceCheck{}, err
 	}
 	if res.Status == grader.Passed {
 		explain.AddFindings(a.program.Lab(), res, a.vetFindings)
 	}
-	return racesJSON(res), nil
+	return raceCheckOf(res), nil
 }
 
 // A reportRequest is the argument of the JavaScript function report().
@@ -120,18 +121,14 @@ type reportRequest struct {
 	Hints   int               `json:"hints"`
 	Files   map[string]string `json:"files"` // the code from which the report quotes
 	// BuildError, if not nil, is reported instead of the result of analyze().
-	BuildError *errorResponse `json:"buildError"`
+	BuildError *errorResponse `json:"buildError,omitempty"`
 }
 
 // writeReport implements the JavaScript function report(request). It returns the text report, with ANSI colors.
-func (a *app) writeReport(args []js.Value) (any, error) {
-	var r reportRequest
-	if err := json.Unmarshal([]byte(args[0].String()), &r); err != nil {
-		return nil, fmt.Errorf("the request for a report: %w", err)
-	}
+func (a *app) writeReport(r reportRequest) (string, error) {
 	code, err := toFS(r.Files)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 
 	var text strings.Builder
@@ -145,9 +142,9 @@ func (a *app) writeReport(args []js.Value) (any, error) {
 	case a.analyzed != nil:
 		out.Result(a.analyzed)
 	default:
-		return nil, errNotAnalyzed
+		return "", errNotAnalyzed
 	}
-	return toJSON(text.String()), nil
+	return text.String(), nil
 }
 
 // replayCommand returns the command that repeats a run of a test in a terminal.

@@ -6,8 +6,10 @@
 // # Calling convention
 //
 // At startup, the program calls the global JavaScript function raftlabReady with an object that contains its API.
-// site/src/grader/api.ts declares the types. Most structured arguments and results are JSON strings, and binary
-// data is a Uint8Array. No function throws: it returns a JSON object with the key "error" instead.
+// Each function in it is an ordinary Go function, whose TypeScript signature `make golden` writes to
+// site/src/base/go.d.ts. An argument is a string, a number, a Uint8Array or a callback if its Go type is one of those,
+// and otherwise JSON text. A missing argument is the zero value. A result is JSON text, unless it is a jsObject, and
+// only a pointer may be null. No function throws: it returns the JSON of an errorResponse instead.
 //
 // # Grading a folder
 //

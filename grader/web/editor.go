@@ -7,11 +7,9 @@ package web
 
 import (
 	"encoding/json"
-	"fmt"
 	"io/fs"
 	"maps"
 	"slices"
-	"syscall/js"
 
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sim/limits"
@@ -46,44 +44,43 @@ func newWorkspace(m *manifest, lib *importer) (*editor.Workspace, error) {
 	return w, nil
 }
 
-// loadDocs implements the JavaScript function docs(json). It loads the doc comments of the standard library.
-func (a *app) loadDocs(args []js.Value) (any, error) {
-	return "{}", json.Unmarshal([]byte(args[0].String()), &a.editor.Docs)
+// loadDocs implements the JavaScript function docs(file). It loads the doc comments of the standard library, from the
+// text of the file that wasm/toolchain writes.
+func (a *app) loadDocs(file string) error { return json.Unmarshal([]byte(file), &a.editor.Docs) }
+
+// An editorQuery is a question about the cursor's position in the learner's files.
+type editorQuery struct {
+	Files editor.Files `json:"files"`
+	File  string       `json:"file"`
+	At    int          `json:"at"`             // the byte offset in File
+	Name  string       `json:"name,omitempty"` // the new name, for rename()
 }
 
-// queryEditor implements the JavaScript function ask(question). It runs one editor operation, such as completion, at a
-// cursor position in the learner's files.
-func (a *app) queryEditor(args []js.Value) (any, error) {
-	var q struct {
-		Op    string       `json:"op"`
-		Files editor.Files `json:"files"`
-		File  string       `json:"file"`
-		At    int          `json:"at"`   // the byte offset in File
-		Name  string       `json:"name"` // the new name, for "rename"
-	}
-	if err := json.Unmarshal([]byte(args[0].String()), &q); err != nil {
-		return nil, fmt.Errorf("the question: %w", err)
-	}
+type completions struct {
+	From  int           `json:"from"` // the byte offset at which the completed word starts
+	Items []editor.Item `json:"items,omitempty"`
+}
 
-	switch q.Op {
-	case "complete":
-		from, items := a.editor.Complete(q.Files, q.File, q.At)
-		return toJSON(struct {
-			From  int           `json:"from"`
-			Items []editor.Item `json:"items"`
-		}{from, items}), nil
-	case "hover":
-		return toJSON(a.editor.Hover(q.Files, q.File, q.At)), nil
-	case "define":
-		return toJSON(a.editor.Definition(q.Files, q.File, q.At)), nil
-	case "rename":
-		edits, problem := a.editor.Rename(q.Files, q.File, q.At, q.Name)
-		return toJSON(struct {
-			Edits   []editor.Edit `json:"edits"`
-			Problem i18n.Text     `json:"problem"`
-		}{edits, problem}), nil
-	case "fix":
-		return toJSON(a.editor.Fixes(q.Files)), nil
-	}
-	return nil, fmt.Errorf("unknown editor operation %q", q.Op)
+func (a *app) complete(q editorQuery) completions {
+	from, items := a.editor.Complete(q.Files, q.File, q.At)
+	return completions{From: from, Items: items}
+}
+
+func (a *app) hover(q editorQuery) *editor.Hover { return a.editor.Hover(q.Files, q.File, q.At) }
+
+func (a *app) define(q editorQuery) *editor.Place { return a.editor.Definition(q.Files, q.File, q.At) }
+
+// A renaming has the edits that rename an identifier, or else the reason why that is impossible.
+type renaming struct {
+	Edits   []editor.Edit `json:"edits,omitempty"`
+	Problem i18n.Text     `json:"problem"`
+}
+
+func (a *app) rename(q editorQuery) renaming {
+	edits, problem := a.editor.Rename(q.Files, q.File, q.At, q.Name)
+	return renaming{Edits: edits, Problem: problem}
+}
+
+func (a *app) fixes(files editor.Files) []editor.Fix {
+	return append([]editor.Fix{}, a.editor.Fixes(files)...)
 }

@@ -5,12 +5,11 @@ package web
 // This file explains and records the single run that a page displays.
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
-	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
@@ -22,15 +21,20 @@ import (
 
 var errNoReference = errors.New("the service is not built on the reference Raft yet")
 
+type analyzedFailure struct {
+	*view.Failure
+	NeedsReference bool `json:"needsReference,omitempty"`
+}
+
 // cause implements the JavaScript function cause(i, outcome). It returns the failure of run i, with its cause if the
 // analysis finds one.
 //
 // Only the page can start the compiler. If the analysis needs the service on the reference Raft, the failure therefore
 // has the flag needsReference. The page then builds that module and calls compare().
-func (a *app) cause(args []js.Value) (any, error) {
-	t, err := a.failedTest(args[0].Int(), args[1].String())
+func (a *app) cause(i int, outcome grader.Outcome) (analyzedFailure, error) {
+	t, err := a.failedTest(i, outcome)
 	if err != nil {
-		return nil, err
+		return analyzedFailure{}, err
 	}
 
 	needsReference := false
@@ -48,48 +52,36 @@ func (a *app) cause(args []js.Value) (any, error) {
 		return a.vetFindings()
 	}
 	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), options); err != nil {
-		return nil, err
+		return analyzedFailure{}, err
 	}
-
-	return toJSON(struct {
-		*view.Failure
-		NeedsReference bool `json:"needsReference,omitempty"`
-	}{view.ForPage(t.Failure), needsReference}), nil
+	return analyzedFailure{view.ForPage(t.Failure), needsReference}, nil
 }
 
 // compare implements the JavaScript function compare(i, outcome, failure, module). It completes a failure from cause()
 // by repeating the test on the reference Raft. The module is undefined if the service doesn't build that way.
-func (a *app) compare(args []js.Value) (any, error) {
-	t, err := a.failedTest(args[0].Int(), args[1].String())
+func (a *app) compare(i int, outcome grader.Outcome, explained grader.Failure, wasm lazyBytes) (view.Failure, error) {
+	t, err := a.failedTest(i, outcome)
 	if err != nil {
-		return nil, err
-	}
-	var explained grader.Failure
-	if err := json.Unmarshal([]byte(args[2].String()), &explained); err != nil {
-		return nil, fmt.Errorf("the failure: %w", err)
+		return view.Failure{}, err
 	}
 	explained.Seed = t.Failure.Seed // JavaScript rounds a large seed
 	t.Failure = &explained
 
 	options := explain.Options{Vet: a.vetFindings}
-	if module := args[3]; module.Truthy() {
-		options.OnReference = func() (*grader.Program, error) { return a.loadOnReference(bytesFromJS(module)) }
+	if wasm != nil {
+		options.OnReference = func() (*grader.Program, error) { return a.loadOnReference(wasm()) }
 	}
 	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), options); err != nil {
-		return nil, err
+		return view.Failure{}, err
 	}
-	return toJSON(view.ForPage(t.Failure)), nil
+	return *view.ForPage(t.Failure), nil
 }
 
-// failedTest returns a test that consists of run i, given the JSON of that run's outcome.
-func (a *app) failedTest(i int, outcome string) (*grader.TestResult, error) {
+// failedTest returns a test that consists of run i, given that run's outcome.
+func (a *app) failedTest(i int, out grader.Outcome) (*grader.TestResult, error) {
 	r, err := a.runAt(i)
 	if err != nil {
 		return nil, err
-	}
-	var out grader.Outcome
-	if err := json.Unmarshal([]byte(outcome), &out); err != nil {
-		return nil, fmt.Errorf("the outcome: %w", err)
 	}
 	if out.Failure == nil {
 		return nil, fmt.Errorf("run %d did not fail", i)
@@ -99,13 +91,9 @@ func (a *app) failedTest(i int, outcome string) (*grader.TestResult, error) {
 
 // recording implements the JavaScript function recording(run). It repeats a run, and returns the trace, the messages
 // and the variables that "grade view" puts into its HTML replay.
-func (a *app) recording(args []js.Value) (any, error) {
+func (a *app) recording(r grader.Run) (json.RawMessage, error) {
 	if a.program == nil {
 		return nil, errNotOpen
-	}
-	var r grader.Run
-	if err := json.Unmarshal([]byte(args[0].String()), &r); err != nil {
-		return nil, fmt.Errorf("the run: %w", err)
 	}
 
 	rec, err := recording.New(context.Background(), a.program, r, 0)
@@ -124,7 +112,7 @@ func (a *app) recording(args []js.Value) (any, error) {
 	page := report.ReplayPage{
 		Test: &grader.TestResult{Part: r.Part, Name: r.Test}, Run: &rec.Outcome.Run, Trace: trace, Variables: variables,
 	}
-	var text strings.Builder
+	var text bytes.Buffer
 	err = page.WriteJSON(&text)
-	return text.String(), err
+	return text.Bytes(), err
 }

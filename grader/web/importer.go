@@ -17,9 +17,14 @@ import (
 type manifest struct {
 	build.Library
 	// Export maps an import path to the byte range of the package's export data in the file export.pack.
-	Export map[string]struct{ At, Size int } `json:"export"`
+	Export map[string]byteRange `json:"export"`
 	// Modules holds the source files of the bundled third-party module, by their paths in a module cache.
 	Modules map[string]string `json:"modules"`
+}
+
+type byteRange struct {
+	At   int `json:"at"`
+	Size int `json:"size"`
 }
 
 // importer reads the types of the standard library from its export data.

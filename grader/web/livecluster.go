@@ -4,116 +4,137 @@ package web
 
 // This file exposes the live cluster to JavaScript. A live cluster is an interactive simulation of the learner's code,
 // in which the learner performs actions such as crashing a server. A scenario is a cluster's setup plus such actions.
-// The JavaScript API calls the live cluster "stage", and a scenario "story".
+// Each method implements the JavaScript function of the same name. All but replay need a module that was opened with
+// openRequest.Stage.
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
-	"syscall/js"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/view"
+	"github.com/raftlab/raftlab/grader/internal/learn/livecluster"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// A liveRequest is one request to the live cluster.
-type liveRequest struct {
-	// Op selects the operation. In this list, capitalized words are the other fields of the request:
-	//
-	//	interpret  use Answers to decide which of the learner's variables to draw
-	//	new        return an empty scenario for Servers and Seed
-	//	story      return the current scenario up to the time Until
-	//	scenario   return the current scenario up to the time Until, as a file for "grade replay"
-	//	follow     prepare for an action at the time Until, taking at most Budget
-	//	play       start Scenario, and fast-forward to the time From
-	//	watch      start the test run with the index Run; read variables between the times From and Until, then stop
-	//	advance    run up to the time Until, taking at most Budget
-	//	act        perform the action in Line
-	Op string
+// A budget limits the real time of a call, in milliseconds. 0 means no limit.
+type budget float64
 
-	Answers     map[string]string // the variable that the learner chose for each piece of Raft state
-	Servers     int
-	Seed        uint64
-	Scenario    json.RawMessage `json:"story"`
-	Run         int             // an index into app.watchableRuns()
-	Line        string
-	From, Until sim.Time
-	Budget      time.Duration // a limit on real time, in milliseconds despite the type; 0 means no limit
+// start returns a function that reports whether time is left.
+func (b budget) start() func() bool {
+	end := time.Now().Add(time.Duration(b * budget(time.Millisecond)))
+	return func() bool { return b == 0 || time.Now().Before(end) }
 }
 
-// callLiveCluster implements the JavaScript function stage(request). It executes a liveRequest.
-func (a *app) callLiveCluster(args []js.Value) (any, error) {
-	var c liveRequest
-	if err := json.Unmarshal([]byte(args[0].String()), &c); err != nil {
-		return nil, fmt.Errorf("the call: %w", err)
-	}
-	if a.program == nil || a.live == nil {
+// liveInterpret decides which of the learner's variables to draw. The parameter `answers` has the variable that the
+// learner chose for each piece of Raft state.
+func (a *app) liveInterpret(answers map[string]string) ([]livecluster.Meaning, error) {
+	if a.live == nil {
 		return nil, errNotOpen
 	}
-	return a.executeLive(c)
+	return a.live.Interpret(answers), nil
 }
 
-func (a *app) executeLive(c liveRequest) (_ any, err error) {
-	s := a.live
-	begin := time.Now()
-	withinBudget := func() bool { return c.Budget == 0 || time.Since(begin) < c.Budget*time.Millisecond }
-
-	switch c.Op {
-	case "interpret":
-		return toJSON(s.Interpret(c.Answers)), nil
-	case "new":
-		return toJSON(s.NewScenario(c.Servers, c.Seed)), nil
-	case "story":
-		return toJSON(s.Scenario(c.Until)), nil
-	case "scenario":
-		file, err := s.Scenario(c.Until).File(c.Until)
-		return toJSON(file), err
-	case "follow":
-		return toJSON(s.Follow(c.Until, withinBudget)), nil
-	case "play":
-		// Decode into the current scenario without its actions, so that omitted settings stay as they are.
-		scenario := s.Scenario(-1)
-		if err = json.Unmarshal(c.Scenario, &scenario); err == nil {
-			err = s.Play(scenario, c.From)
-		}
-	case "watch":
-		r := a.watchableRuns()[c.Run]
-		err = s.Watch(r.Part, r.Test, r.Seed, c.From, c.Until)
-	case "advance":
-		err = s.Advance(c.Until, withinBudget)
-	case "act":
-		c.Line, err = s.Act(c.Line)
-	default:
-		err = fmt.Errorf("unknown call %q", c.Op)
+// liveNew returns a scenario without actions.
+func (a *app) liveNew(servers int, seed uint64) (livecluster.Scenario, error) {
+	if a.live == nil {
+		return livecluster.Scenario{}, errNotOpen
 	}
-	if err != nil {
-		return nil, err
+	return a.live.NewScenario(servers, seed), nil
+}
+
+// liveScenario returns the current scenario up to the given time.
+func (a *app) liveScenario(until sim.Time) (livecluster.Scenario, error) {
+	if a.live == nil {
+		return livecluster.Scenario{}, errNotOpen
+	}
+	return a.live.Scenario(until), nil
+}
+
+// liveFile returns the current scenario up to the given time, as a file for "grade replay".
+func (a *app) liveFile(until sim.Time) (string, error) {
+	if a.live == nil {
+		return "", errNotOpen
+	}
+	return a.live.Scenario(until).File(until)
+}
+
+// liveFollow prepares for an action at the given time. It reports whether it has finished within the budget.
+func (a *app) liveFollow(until sim.Time, limit budget) (bool, error) {
+	if a.live == nil {
+		return false, errNotOpen
+	}
+	return a.live.Follow(until, limit.start()), nil
+}
+
+// livePlay starts a scenario, and fast-forwards to the time `from`.
+func (a *app) livePlay(scenario livecluster.Scenario, from sim.Time) (jsObject[liveResponse], error) {
+	return a.changeLive(func() error { return a.live.Play(scenario, from) })
+}
+
+// liveWatch starts the run a.watchableRuns()[run]. It reads the servers' variables between the two times, and then
+// stops.
+func (a *app) liveWatch(run int, from, until sim.Time) (jsObject[liveResponse], error) {
+	return a.changeLive(func() error {
+		r := a.watchableRuns()[run]
+		return a.live.Watch(r.Part, r.Test, r.Seed, from, until)
+	})
+}
+
+// liveAdvance runs up to the given time, or until the budget is used up.
+func (a *app) liveAdvance(until sim.Time, limit budget) (jsObject[liveResponse], error) {
+	return a.changeLive(func() error { return a.live.Advance(until, limit.start()) })
+}
+
+// liveAct performs an action, such as "crash S1".
+func (a *app) liveAct(line string) (jsObject[liveResponse], error) {
+	response, err := a.changeLive(func() (err error) {
+		line, err = a.live.Act(line)
+		return err
+	})
+	response.value.Line = line
+	return response, err
+}
+
+// A liveResponse has the events that one call has added to the simulation.
+type liveResponse struct {
+	Update  jsonText[livecluster.Update] `json:"update"`
+	Decoded jsonText[report.Decoded]     `json:"decoded"`
+	Records []byte                       `json:"records"` // encoded as in a trace file
+	Line    string                       `json:"line"`    // for liveAct, the action as the scenario stores it
+}
+
+// changeLive calls `change`, and returns the events that it has produced.
+func (a *app) changeLive(change func() error) (jsObject[liveResponse], error) {
+	if a.live == nil {
+		return jsObject[liveResponse]{}, errNotOpen
+	}
+	if err := change(); err != nil {
+		return jsObject[liveResponse]{}, err
 	}
 
-	// The operation changed the simulation. Return the records that it produced.
-	u := s.Take()
+	u := a.live.Take()
 	u.Trace.Header.Module = a.program.ModuleHash()
 	records := sim.NewRecorder(true)
 	for i := range u.Trace.Records {
 		records.Watch(&u.Trace.Records[i])
 	}
-	return map[string]any{
-		"footage": toJSON(u), "decoded": toJSON(report.Decode(&u.Trace)), "records": bytesToJS(records.Kept()),
-		"line": c.Line,
-	}, nil
+	return jsObject[liveResponse]{liveResponse{
+		Update:  jsonText[livecluster.Update](toJSON(u)),
+		Decoded: jsonText[report.Decoded](toJSON(report.Decode(&u.Trace))),
+		Records: records.Kept(),
+	}}, nil
 }
 
 // replay implements the JavaScript function replay(scenario). It runs a scenario file on the loaded program, as "grade
 // replay" does, and returns the failure or null.
-func (a *app) replay(args []js.Value) (any, error) {
+func (a *app) replay(scenario string) (*view.Failure, error) {
 	if a.program == nil {
 		return nil, errNotOpen
 	}
-	r, err := grader.ReadScenario("story", []byte(args[0].String()))
+	r, err := grader.ReadScenario("story", []byte(scenario))
 	if err != nil {
 		return nil, err
 	}
@@ -121,5 +142,5 @@ func (a *app) replay(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return toJSON(view.ForPage(res.Failure)), nil
+	return view.ForPage(res.Failure), nil
 }

@@ -16,7 +16,6 @@ import (
 	"go/scanner"
 	"maps"
 	"regexp"
-	"slices"
 	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
@@ -63,109 +62,68 @@ type app struct {
 // Main offers the API to JavaScript, and never returns.
 func Main() {
 	a := &app{labs: make(map[string]*grader.Lab), progress: trackers{}}
-	js.Global().Call("raftlabReady", map[string]any{
-		"version": grader.Version(),
-		"lab":     jsFunc(a.describeLab),
-		"library": jsFunc(a.loadLibrary),
-		"check":   jsFunc(a.check),
-		"vet":     jsFunc(a.vet),
-		"docs":    jsFunc(a.loadDocs),
-		"ask":     jsFunc(a.queryEditor),
-		"format":  jsFunc(formatSource),
-		"plan":    jsFunc(a.plan),
-		"explain": jsFunc(a.explain),
-		"open":    jsFunc(a.open),
-		"run":     jsFunc(a.run),
-		"result":  jsFunc(a.result),
-		"cause":   jsFunc(a.cause),
-		"review":  jsFunc(a.review),
-		"races":   jsFunc(a.races),
-		"blame":   jsFunc(blameExercise),
-		"repair":  jsFunc(a.judgeRepair),
-		"exam":    jsFunc(a.judgeExam),
-		"brief":   jsFunc(summarizeExam),
-		"hunt":    jsFunc(a.hunt),
-		"decoded": jsFunc(decodeTrace),
-		"stage":   jsFunc(a.callLiveCluster),
-		"replay":  jsFunc(a.replay),
-
-		"schedule": jsFunc(a.updateSchedule),
-		"contents": jsFunc(a.listCheckout),
-		"analyze":  jsFunc(a.analyze),
-		"warn":     jsFunc(a.addWarnings),
-		"report":   jsFunc(a.writeReport),
-
-		"compare":   jsFunc(a.compare),
-		"log":       jsFunc(a.writeLog),
-		"recording": jsFunc(a.recording),
-	})
+	api := make(map[string]any)
+	for name, f := range a.functions() {
+		api[name] = jsFunc(name, f)
+	}
+	js.Global().Call("raftlabReady", api)
 	select {}
 }
 
-// jsFunc wraps f as a JavaScript function. If f fails or panics, the JavaScript function returns the error as JSON.
-func jsFunc(f func(args []js.Value) (any, error)) js.Func {
-	return js.FuncOf(func(_ js.Value, args []js.Value) (out any) {
-		defer func() {
-			if r := recover(); r != nil {
-				out = errorJSON(fmt.Errorf("the grader failed: %v", r))
-			}
-		}()
+// functions returns the functions that JavaScript can call, by name. `make golden` writes their signatures to
+// site/src/base/go.d.ts.
+func (a *app) functions() map[string]any {
+	return map[string]any{
+		"lab":     a.describeLab,
+		"library": a.loadLibrary,
+		"check":   a.check,
+		"vet":     a.vet,
+		"plan":    a.plan,
+		"explain": a.explain,
 
-		v, err := f(args)
-		if err != nil {
-			return errorJSON(err)
-		}
-		return v
-	})
-}
+		"docs":     a.loadDocs,
+		"format":   formatSource,
+		"complete": a.complete,
+		"hover":    a.hover,
+		"define":   a.define,
+		"rename":   a.rename,
+		"fixes":    a.fixes,
 
-// An errorResponse is the result of a JavaScript function that failed.
-type errorResponse struct {
-	Error    string               `json:"error"`
-	Cause    report.Cause         `json:"cause"`
-	Kind     submission.Kind      `json:"kind,omitempty"`
-	Problems []submission.Problem `json:"problems,omitempty"`
-	More     int                  `json:"more,omitempty"` // the number of problems omitted from Problems
-}
+		"open":     a.open,
+		"schedule": a.updateSchedule,
+		"run":      a.run,
+		"result":   a.result,
+		"hunt":     a.hunt,
 
-// errorJSON encodes err as a JSON string. If the learner's code was rejected, the JSON includes the list of problems.
-func errorJSON(err error) any {
-	var be *submission.Error
-	out := errorResponse{Error: err.Error(), Cause: report.CauseOf(err)}
-	if errors.As(err, &be) {
-		out.Kind = be.Kind
-		out.Problems = be.Problems
-		out.More = be.More
+		"cause":     a.cause,
+		"compare":   a.compare,
+		"review":    a.review,
+		"races":     a.races,
+		"log":       a.writeLog,
+		"recording": a.recording,
+		"decoded":   decodeTrace,
+
+		"blame":  blameExercise,
+		"repair": a.judgeRepair,
+		"exam":   a.judgeExam,
+		"brief":  summarizeExam,
+
+		"contents": a.listCheckout,
+		"analyze":  a.analyze,
+		"warn":     a.addWarnings,
+		"report":   a.writeReport,
+
+		"liveInterpret": a.liveInterpret,
+		"liveNew":       a.liveNew,
+		"liveScenario":  a.liveScenario,
+		"liveFile":      a.liveFile,
+		"liveFollow":    a.liveFollow,
+		"livePlay":      a.livePlay,
+		"liveWatch":     a.liveWatch,
+		"liveAdvance":   a.liveAdvance,
+		"liveAct":       a.liveAct,
+		"replay":        a.replay,
 	}
-	if out.Kind == submission.Usage {
-		// Such advice is about the folder and the flags of the grade command, and a page has neither.
-		out.Problems = slices.Clone(out.Problems)
-		for i := range out.Problems {
-			out.Problems[i].Advice = i18n.Text{}
-		}
-	}
-	return toJSON(out)
-}
-
-// toJSON encodes v as a JSON string. It panics if v can't be encoded.
-func toJSON(v any) any {
-	b, err := json.Marshal(v)
-	if err != nil {
-		panic(err)
-	}
-	return string(b)
-}
-
-func bytesToJS(b []byte) js.Value {
-	a := js.Global().Get("Uint8Array").New(len(b))
-	js.CopyBytesToJS(a, b)
-	return a
-}
-
-func bytesFromJS(v js.Value) []byte {
-	b := make([]byte, v.Get("length").Int())
-	js.CopyBytesToGo(b, v)
-	return b
 }
 
 // openLab returns the built-in lab with the given name, and caches it. The empty name means the Raft lab.
@@ -181,54 +139,24 @@ func (a *app) openLab(name string) (*grader.Lab, error) {
 	return lab, err
 }
 
-// optionalString returns args[i], or "" if that argument is missing or is not a string.
-func optionalString(args []js.Value, i int) string {
-	if i >= len(args) || args[i].Type() != js.TypeString {
-		return ""
-	}
-	return args[i].String()
-}
-
 // describeLab implements the JavaScript function lab(name). It lists the lab's parts and tests. These vary between
 // years of the MIT course, and the list is the one for raftlab's own starter code.
-func (a *app) describeLab(args []js.Value) (any, error) {
-	lab, err := a.openLab(optionalString(args, 0))
+func (a *app) describeLab(name string) (json.RawMessage, error) {
+	lab, err := a.openLab(name)
 	if err != nil {
 		return nil, err
 	}
-	return string(report.LabJSON(lab.ForEdition("raftlab"))), nil
+	return report.LabJSON(lab.ForEdition("raftlab")), nil
 }
 
 // loadLibrary implements the JavaScript function library(manifest, export). It loads the type information of Go's
 // standard library. The arguments are the files manifest.json and export.pack, which wasm/toolchain writes.
-func (a *app) loadLibrary(args []js.Value) (any, error) {
-	var m manifest
-	if err := json.Unmarshal([]byte(args[0].String()), &m); err != nil {
-		return nil, fmt.Errorf("the manifest of the Go toolchain: %w", err)
-	}
-
-	a.lib = m
-	lib := newImporter(&m, bytesFromJS(args[1]))
-	a.types = submission.TypeChecker{GoVersion: m.Go, Library: lib}
-	var err error
-	a.editor, err = newWorkspace(&m, lib)
-	if err != nil {
-		return nil, err
-	}
-
-	return toJSON(struct {
-		Go string `json:"go"`
-	}{m.Go}), nil
-}
-
-// prepareArgs decodes the JavaScript arguments (files, lab, raft), and calls prepare. `files` is a JSON object.
-func (a *app) prepareArgs(args []js.Value) error {
-	var files map[string]string
-	if err := json.Unmarshal([]byte(args[0].String()), &files); err != nil {
-		a.tree = nil
-		return fmt.Errorf("the files: %w", err)
-	}
-	return a.prepare(files, optionalString(args, 1), optionalString(args, 2))
+func (a *app) loadLibrary(toolchain manifest, exportData []byte) (err error) {
+	a.lib = toolchain
+	lib := newImporter(&toolchain, exportData)
+	a.types = submission.TypeChecker{GoVersion: toolchain.Go, Library: lib}
+	a.editor, err = newWorkspace(&toolchain, lib)
+	return err
 }
 
 // prepare validates the learner's folder for a lab, and sets a.tree.
@@ -257,44 +185,36 @@ func (a *app) prepare(files map[string]string, lab, raft string) error {
 
 // check implements the JavaScript function check(files, lab, raft). It validates and type-checks a folder without
 // compiling it.
-func (a *app) check(args []js.Value) (any, error) {
-	if err := a.prepareArgs(args); err != nil {
-		return nil, err
+func (a *app) check(files map[string]string, lab, raft string) error {
+	if err := a.prepare(files, lab, raft); err != nil {
+		return err
 	}
-	if err := a.types.Check(a.tree); err != nil {
-		return nil, err
-	}
-	return toJSON(struct{}{}), nil
+	return a.types.Check(a.tree)
 }
 
 // vet implements the JavaScript function vet(files, lab, raft). It returns the findings of the lab's static checks.
 // The folder must compile.
-func (a *app) vet(args []js.Value) (any, error) {
-	if err := a.prepareArgs(args); err != nil {
+func (a *app) vet(files map[string]string, lab, raft string) ([]vet.Finding, error) {
+	if err := a.prepare(files, lab, raft); err != nil {
 		return nil, err
 	}
 	found, err := vet.Check(a.tree, a.types.Library, a.lib.Go)
-	if err != nil {
-		return nil, err
-	}
-	return toJSON(struct {
-		Findings []vet.Finding `json:"findings"`
-	}{found}), nil
+	return append([]vet.Finding{}, found...), err
 }
 
 // decodeTrace implements the JavaScript function decoded(trace). It decodes the binary messages, saved states and
 // commands in a trace for display.
-func decodeTrace(args []js.Value) (any, error) {
-	t, err := sim.DecodeTrace(bytesFromJS(args[0]))
+func decodeTrace(trace []byte) (report.Decoded, error) {
+	t, err := sim.DecodeTrace(trace)
 	if err != nil {
-		return nil, err
+		return report.Decoded{}, err
 	}
-	return toJSON(report.Decode(t)), nil
+	return *report.Decode(t), nil
 }
 
 // formatSource implements the JavaScript function format(text). It formats Go source as gofmt does.
-func formatSource(args []js.Value) (any, error) {
-	out, err := format.Source([]byte(args[0].String()))
+func formatSource(text string) (string, error) {
+	out, err := format.Source([]byte(text))
 	var list scanner.ErrorList
 	if errors.As(err, &list) && len(list) > 0 {
 		e := &submission.Error{Kind: submission.Compile}
@@ -304,80 +224,55 @@ func formatSource(args []js.Value) (any, error) {
 					"syntax error: %s",
 					"语法错误：%s", s.Msg)})
 		}
-		return nil, e
+		return "", e
 	}
-	if err != nil {
-		return nil, err
-	}
-	return toJSON(struct {
-		Text string `json:"text"`
-	}{string(out)}), nil
+	return string(out), err
 }
 
 // plan implements the JavaScript function plan(files, lab, raft). It returns the compiler and linker commands that
 // build a folder.
-func (a *app) plan(args []js.Value) (any, error) {
-	if err := a.prepareArgs(args); err != nil {
-		return nil, err
+func (a *app) plan(files map[string]string, lab, raft string) (plan jsObject[buildPlan], err error) {
+	if err := a.prepare(files, lab, raft); err != nil {
+		return plan, err
 	}
-	commands, err := build.Commands(a.tree, &a.lib.Library)
-	if err != nil {
-		return nil, err
-	}
-
-	out := make([]any, len(commands))
-	for i, c := range commands {
-		files := make(map[string]any)
-		for name, data := range c.Files {
-			files[name] = bytesToJS(data)
-		}
-		out[i] = map[string]any{
-			"tool": c.Tool, "args": stringsToJS(c.Args), "files": files, "imports": stringsToJS(c.Imports),
-			"package": c.Package, "out": c.Out, "key": c.Key,
-		}
-	}
-	return map[string]any{"commands": out}, nil
+	plan.value.Commands, err = build.Commands(a.tree, &a.lib.Library)
+	return plan, err
 }
 
-// stringsToJS converts list to []any, the only slice type that syscall/js turns into an array.
-func stringsToJS(list []string) []any {
-	out := make([]any, len(list))
-	for i, s := range list {
-		out[i] = s
-	}
-	return out
+type buildPlan struct {
+	Commands []build.Command `json:"commands"`
 }
 
 // explain implements the JavaScript function explain(output). It converts the output of a failed compiler or linker
 // command into an error that lists the problems in the most recently prepared folder.
-func (a *app) explain(args []js.Value) (any, error) {
+func (a *app) explain(output string) error {
 	if a.tree == nil {
-		return nil, errors.New("cannot explain the compiler's output: no build was planned")
+		return errors.New("cannot explain the compiler's output: no build was planned")
 	}
-	return nil, build.Explain(a.tree, &a.lib.Library, args[0].String())
+	return build.Explain(a.tree, &a.lib.Library, output)
 }
 
 // An openRequest is the first argument of the JavaScript function open(). It describes the compiled module and selects
 // the tests to run.
 type openRequest struct {
-	Hash  string            `json:"hash"`  // the module's SHA-256, or "" if the caller doesn't know it
-	Lab   string            `json:"lab"`   // the lab's name, or "" for the Raft lab
-	Raft  string            `json:"raft"`  // the Raft below a service: "reference", or "" for the learner's
-	Go    string            `json:"go"`    // the Go release that built the module
-	Files map[string]string `json:"files"` // the module's source by path, or nil if it is unavailable
-	Parts []string          `json:"parts"` // the parts of the lab to grade
-	Run   string            `json:"run"`   // a regular expression that selects tests
-	Seed  uint64            `json:"seed"`  // the first seed
-	Seeds int               `json:"seeds"` // the number of seeds per test
-	Lang  string            `json:"lang"`  // the language of the page
-	All   bool              `json:"all"`   // whether to run all tests even if failures make them slow
-	Exam  bool              `json:"exam"`  // whether exam() or repair() will judge the result
+	Hash  string            `json:"hash,omitempty"`  // the module's SHA-256, or "" if the caller doesn't know it
+	Lab   string            `json:"lab,omitempty"`   // the lab's name, or "" for the Raft lab
+	Raft  string            `json:"raft,omitempty"`  // the Raft below a service: "reference", or "" for the learner's
+	Go    string            `json:"go"`              // the Go release that built the module
+	Files map[string]string `json:"files,omitempty"` // the module's source by path, or nil if it is unavailable
+	Parts []string          `json:"parts,omitempty"` // the parts of the lab to grade
+	Run   string            `json:"run,omitempty"`   // a regular expression that selects tests
+	Seed  uint64            `json:"seed,omitempty"`  // the first seed
+	Seeds int               `json:"seeds,omitempty"` // the number of seeds per test
+	Lang  string            `json:"lang"`            // the language of the page
+	All   bool              `json:"all,omitempty"`   // whether to run all tests even if failures make them slow
+	Exam  bool              `json:"exam,omitempty"`  // whether exam() or repair() will judge the result
 	// LastFailures is the list that schedule() returned during an earlier grading, or "".
-	LastFailures string `json:"lastFailures"`
+	LastFailures string `json:"lastFailures,omitempty"`
 	// Scenario is the text of a failing scenario from the JavaScript function hunt(). If set, it replaces the lab's
 	// tests.
-	Scenario string `json:"scenario"`
-	Stage    bool   `json:"stage"` // whether to open the module as a live cluster
+	Scenario string `json:"scenario,omitempty"`
+	Stage    bool   `json:"stage,omitempty"` // whether to open the module as a live cluster
 }
 
 // sameProgram reports whether two requests differ at most in the tests that they select.
@@ -391,25 +286,22 @@ func (o openRequest) sameProgram(other openRequest) bool {
 //
 // If the module is already loaded, only the selection changes. The program then keeps what it has learned by
 // experiment, such as the meaning of its messages.
-func (a *app) open(args []js.Value) (any, error) {
-	var o openRequest
-	if err := json.Unmarshal([]byte(args[0].String()), &o); err != nil {
-		return nil, fmt.Errorf("the request to open a module: %w", err)
-	}
-
-	if o.Stage || !o.sameProgram(a.opened) {
+func (a *app) open(request openRequest, wasm lazyBytes) (openedProgram, error) {
+	if request.Stage || !request.sameProgram(a.opened) {
 		a.closeProgram()
 	}
-	if err := a.loadAndSelect(o, args[1]); err != nil {
+	if err := a.loadAndSelect(request, wasm); err != nil {
 		a.closeProgram()
-		return nil, err
+		return openedProgram{}, err
 	}
 
-	a.opened = o
-	return toJSON(struct {
-		Module string       `json:"module"`
-		Runs   []grader.Run `json:"runs"`
-	}{a.program.ModuleHash(), a.runs}), nil
+	a.opened = request
+	return openedProgram{Module: a.program.ModuleHash(), Runs: a.runs}, nil
+}
+
+type openedProgram struct {
+	Module string       `json:"module"` // the module's SHA-256
+	Runs   []grader.Run `json:"runs"`
 }
 
 func (a *app) closeProgram() {
@@ -424,13 +316,13 @@ func (a *app) closeProgram() {
 }
 
 // loadAndSelect sets a.spec, the runs and a.schedule. It loads the module `wasm` unless a.program is set.
-func (a *app) loadAndSelect(o openRequest, wasm js.Value) error {
+func (a *app) loadAndSelect(o openRequest, wasm lazyBytes) error {
 	lab, err := a.selectTests(o)
 	if err != nil {
 		return err
 	}
 	if a.program == nil {
-		program, err := a.load(o, lab, bytesFromJS(wasm))
+		program, err := a.load(o, lab, wasm())
 		if err != nil {
 			return err
 		}
@@ -518,68 +410,65 @@ func (a *app) runAt(i int) (grader.Run, error) {
 	return a.runs[i], nil
 }
 
-// run implements the JavaScript function run(i). It executes run i and returns {outcome, trace}. The trace is present
-// only if the run failed.
-func (a *app) run(args []js.Value) (any, error) {
-	r, err := a.runAt(args[0].Int())
+type runResponse struct {
+	// Outcome stays text, because the page passes it back, and JavaScript would round a large seed.
+	Outcome jsonText[view.Outcome] `json:"outcome"`
+	Trace   []byte                 `json:"trace,omitzero"` // only if the run failed
+}
+
+// run implements the JavaScript function run(i). It executes run i.
+func (a *app) run(i int) (response jsObject[runResponse], err error) {
+	r, err := a.runAt(i)
 	if err != nil {
-		return nil, err
+		return response, err
 	}
 	out, err := a.program.Run(context.Background(), r)
 	if err != nil {
-		return nil, err
+		return response, err
 	}
 
-	v := map[string]any{"outcome": toJSON(view.ForOutcome(out))}
+	response.value.Outcome = jsonText[view.Outcome](toJSON(view.ForOutcome(out)))
 	if out.Failure != nil {
-		trace, err := out.Trace.Encode()
-		if err != nil {
-			return nil, err
-		}
-		v["trace"] = bytesToJS(trace)
+		response.value.Trace, err = out.Trace.Encode()
 	}
-	return v, nil
+	return response, err
 }
+
+// An outcomeList has the outcomes of all runs, and nil for a skipped run.
+type outcomeList []*grader.Outcome
 
 // result implements the JavaScript function result(outcomes). It combines the outcomes of all runs into the verdict.
-func (a *app) result(args []js.Value) (any, error) {
-	res, err := a.verdictOf(args[0].String())
+func (a *app) result(outcomes outcomeList) (grader.Result, error) {
+	res, err := a.verdictOf(outcomes)
 	if err != nil {
-		return nil, err
+		return grader.Result{}, err
 	}
 	a.lastFailures = progress.LastFailures(a.lastFailures, res)
-	return toJSON(res), nil
+	return *res, nil
 }
 
-// verdictOf computes the verdict from a JSON array with the outcomes of all runs, and null for a skipped run.
-func (a *app) verdictOf(list string) (*grader.Result, error) {
+func (a *app) verdictOf(outcomes outcomeList) (*grader.Result, error) {
 	if a.program == nil {
 		return nil, errNotOpen
-	}
-	var outcomes []*grader.Outcome
-	if err := json.Unmarshal([]byte(list), &outcomes); err != nil {
-		return nil, fmt.Errorf("the outcomes: %w", err)
 	}
 	return a.program.Verdict(a.spec, outcomes)
 }
 
 // hunt implements the JavaScript function hunt(i, shrinking). It runs random scenario number i, and shrinks the
 // scenario if it fails. Meanwhile, the callback `shrinking` receives the number of runs so far.
-func (a *app) hunt(args []js.Value) (any, error) {
+func (a *app) hunt(i int, shrinking func(runs int)) (grader.HuntResult, error) {
 	if a.program == nil {
-		return nil, errNotOpen
+		return grader.HuntResult{}, errNotOpen
 	}
-	res, err := grader.Hunt(context.Background(), a.program, grader.HuntSpec{First: args[0].Int(), Scenarios: 1},
+	res, err := grader.Hunt(context.Background(), a.program, grader.HuntSpec{First: i, Scenarios: 1},
 		grader.Options{Workers: 1, Progress: func(p grader.Progress) {
 			if p.Stage == grader.StageShrink {
-				args[1].Invoke(p.Done)
+				shrinking(p.Done)
 			}
 		}})
-	if err == nil {
-		err = explain.FindCounterexampleCause(context.Background(), a.program, res.Found)
-	}
 	if err != nil {
-		return nil, err
+		return grader.HuntResult{}, err
 	}
-	return toJSON(res), nil
+	err = explain.FindCounterexampleCause(context.Background(), a.program, res.Found)
+	return *res, err
 }

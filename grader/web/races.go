@@ -4,7 +4,6 @@ package web
 
 import (
 	"context"
-	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
@@ -15,27 +14,31 @@ import (
 
 // races implements the JavaScript function races(outcomes). It repeats some of the graded tests with race detection,
 // and returns one data race for each affected variable.
-func (a *app) races(args []js.Value) (any, error) {
-	res, err := a.verdictOf(args[0].String())
+func (a *app) races(outcomes outcomeList) (raceCheck, error) {
+	res, err := a.verdictOf(outcomes)
 	if err != nil {
-		return nil, err
+		return raceCheck{}, err
 	}
 
 	if err := grader.FindRaces(context.Background(), a.program, res, grader.Options{Workers: 1}); err != nil {
-		return nil, err
+		return raceCheck{}, err
 	}
 	if len(res.Races()) > 0 {
 		explain.AddFindings(a.program.Lab(), res, a.vetFindings)
 	}
-	return racesJSON(res), nil
+	return raceCheckOf(res), nil
 }
 
-func racesJSON(res *grader.Result) any {
-	return toJSON(struct {
-		Races     []grader.Race  `json:"races"`
-		Unchecked i18n.Text      `json:"unchecked,omitzero"`
-		Problems  []view.Problem `json:"problems"`
-	}{append([]grader.Race{}, res.Races()...), res.RacesUnchecked, view.Problems(res)})
+// A raceCheck lists the data races of a grading.
+type raceCheck struct {
+	Races     []grader.Race `json:"races"`
+	Unchecked i18n.Text     `json:"unchecked,omitzero"` // why the check was skipped, entirely or in part
+	// Problems includes the races. Only after analyze() does it have the causes of the failures.
+	Problems []view.Problem `json:"problems"`
+}
+
+func raceCheckOf(res *grader.Result) raceCheck {
+	return raceCheck{append([]grader.Race{}, res.Races()...), res.RacesUnchecked, view.Problems(res)}
 }
 
 // vetFindings runs the static checks on the source of the loaded program. It is passed to package explain as a

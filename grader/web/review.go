@@ -4,7 +4,6 @@ package web
 
 import (
 	"context"
-	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
@@ -23,18 +22,24 @@ type reviewedResult struct {
 	Problems []view.Problem `json:"problems"`
 }
 
+// A review is the result of the JavaScript function review().
+type review struct {
+	Result reviewedResult    `json:"result"`           // its problems lack the data races
+	Change *progress.Summary `json:"change,omitempty"` // nil if nothing has changed since earlier reviews
+}
+
 // review implements the JavaScript function review(outcomes, lang). It returns the verdict with the causes of all
 // failures, and a summary of the changes since earlier reviews. The website shows both in addition to the plain
 // verdict from result().
-func (a *app) review(args []js.Value) (any, error) {
-	res, err := a.verdictOf(args[0].String())
+func (a *app) review(outcomes outcomeList, lang string) (review, error) {
+	res, err := a.verdictOf(outcomes)
 	if err != nil {
-		return nil, err
+		return review{}, err
 	}
 
 	options := explain.Options{Causes: true, Vet: a.vetFindings}
 	if err := explain.Failures(context.Background(), a.program, res, options); err != nil {
-		return nil, err
+		return review{}, err
 	}
 
 	// A scenario isn't one of the lab's tests, so it says nothing about the learner's progress in them.
@@ -44,10 +49,7 @@ func (a *app) review(args []js.Value) (any, error) {
 		if a.progress[key] == nil {
 			a.progress[key] = new(progress.Tracker)
 		}
-		change = a.progress[key].Add(res).Summary(optionalString(args, 1))
+		change = a.progress[key].Add(res).Summary(lang)
 	}
-	return toJSON(struct {
-		Result reviewedResult    `json:"result"`
-		Change *progress.Summary `json:"change"`
-	}{reviewedResult{res, view.Problems(res)}, change}), nil
+	return review{reviewedResult{res, view.Problems(res)}, change}, nil
 }

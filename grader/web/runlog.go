@@ -4,10 +4,8 @@ package web
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
-	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/recording"
@@ -23,25 +21,23 @@ type logRequest struct {
 	Lang    string         `json:"lang"`
 	Verbose bool           `json:"verbose"`
 	// OnlyFile is set in the bug clinic, where the learner sees only one file of the program.
-	OnlyFile *struct {
-		Path string `json:"path"`
-		Name string `json:"name"` // under which the page shows the file
-	} `json:"onlyFile"`
+	OnlyFile *visibleFile `json:"onlyFile,omitempty"`
+}
+
+type visibleFile struct {
+	Path string `json:"path"`
+	Name string `json:"name"` // under which the page shows the file
 }
 
 // writeLog implements the JavaScript function log(request). It repeats a run, and returns the text that
 // "grade --prints" shows in a terminal, with ANSI colors.
-func (a *app) writeLog(args []js.Value) (any, error) {
+func (a *app) writeLog(r logRequest) (string, error) {
 	if a.program == nil {
-		return nil, errNotOpen
-	}
-	var r logRequest
-	if err := json.Unmarshal([]byte(args[0].String()), &r); err != nil {
-		return nil, fmt.Errorf("the request for a log: %w", err)
+		return "", errNotOpen
 	}
 	runs := a.watchableRuns()
 	if r.Index < 0 || r.Index >= len(runs) {
-		return nil, fmt.Errorf("there is no run %d", r.Index)
+		return "", fmt.Errorf("there is no run %d", r.Index)
 	}
 
 	run := runs[r.Index]
@@ -52,7 +48,7 @@ func (a *app) writeLog(args []js.Value) (any, error) {
 	}
 	log, err := recording.NewLog(context.Background(), a.program, t, &r.Outcome.Run, recording.LogOptions{Verbose: r.Verbose})
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	if file := r.OnlyFile; file != nil {
 		repair.KeepLinesOf(log, file.Path, file.Name)
@@ -60,7 +56,7 @@ func (a *app) writeLog(args []js.Value) (any, error) {
 
 	var text strings.Builder
 	if err := report.New(&text, report.Options{Lang: r.Lang, Color: true}).Log(log); err != nil {
-		return nil, err
+		return "", err
 	}
-	return toJSON(text.String()), nil
+	return text.String(), nil
 }

@@ -7,9 +7,7 @@ package web
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
-	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
@@ -44,24 +42,27 @@ func (a *app) startSchedule(lastFailures string) (err error) {
 	return err
 }
 
+type finishedRun struct {
+	Index   int            `json:"index"`
+	Outcome grader.Outcome `json:"outcome"`
+}
+
+type scheduleUpdate struct {
+	Pending      []int  `json:"pending"`      // the runs that the verdict still needs
+	LastFailures string `json:"lastFailures"` // for the next call of open()
+}
+
 // updateSchedule implements the JavaScript function schedule(finished). It takes the runs that have finished since the
-// last call. It returns the runs that the verdict still needs, and the last failures for the next call of open().
-func (a *app) updateSchedule(args []js.Value) (any, error) {
+// last call.
+func (a *app) updateSchedule(finished []finishedRun) (scheduleUpdate, error) {
 	if a.program == nil {
-		return nil, errNotOpen
-	}
-	var finished []struct {
-		Index   int            `json:"index"`
-		Outcome grader.Outcome `json:"outcome"`
-	}
-	if err := json.Unmarshal([]byte(args[0].String()), &finished); err != nil {
-		return nil, fmt.Errorf("the finished runs: %w", err)
+		return scheduleUpdate{}, errNotOpen
 	}
 	for _, run := range finished {
 		if _, err := a.runAt(run.Index); err != nil {
-			return nil, err
+			return scheduleUpdate{}, err
 		}
 		a.schedule.Finish(run.Index, &run.Outcome)
 	}
-	return toJSON(map[string]any{"pending": a.schedule.Pending(), "lastFailures": toJSON(a.lastFailures)}), nil
+	return scheduleUpdate{Pending: a.schedule.Pending(), LastFailures: toJSON(a.lastFailures)}, nil
 }

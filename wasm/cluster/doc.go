@@ -4,5 +4,5 @@
 // and runs in a web worker, where it exposes wasm/internal/session to JavaScript.
 //
 // At startup, the program calls the global JavaScript function raftlabReady with an object that contains its API.
-// site/src/cluster/api.ts declares the types. Virtual times are numbers of nanoseconds.
+// site/src/base/go.d.ts declares the types. Virtual times are numbers of nanoseconds.
 package main

@@ -4,13 +4,12 @@ import { tick } from 'svelte';
 import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
 import type { Lang } from '../base/lang.ts';
 import {
+  type Analysis,
+  type CheckoutContents,
   type ErrorResponse,
-  type Failure,
   type Files,
   GraderError,
   type RaceCheck,
-  type ReportProblem,
-  type Text,
 } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
 import { missingBrowserFeatures, type ProgressCallback } from '../grader/load.ts';
@@ -28,34 +27,6 @@ import { checkoutMessages } from './messages.ts';
 import { readCheckout } from './read.ts';
 import type { Source } from './source.ts';
 
-/** The labs in a checkout. This type mirrors Contents in the Go package grader/internal/courselabs. */
-interface Contents {
-  year: string;
-  why: Text;
-  labs: {
-    name: string;
-    title: Text;
-    onRaft: boolean;
-    parts: { name: string; titles: Text[]; tests: Test[] }[];
-    tests: Test[];
-  }[];
-  lastBegun: string;
-}
-
-interface Test {
-  name: string;
-  title: Text;
-  mitName: string;
-  extra: boolean;
-}
-
-interface Analysis {
-  /** The test to fix first, and its explained failure. Both are absent if no test failed. */
-  test?: string;
-  failure?: Failure;
-  problems: ReportProblem[];
-}
-
 export const MAX_SEEDS = 1000;
 /** The largest first seed for which JavaScript can represent all seeds. */
 export const MAX_SEED = Number.MAX_SAFE_INTEGER - MAX_SEEDS;
@@ -70,7 +41,7 @@ export type ReportWriter = (options: { width: number; verbose: boolean; hints: n
 type Step = <T>(work: Promise<T>) => Promise<T>;
 
 export class CheckoutSession {
-  contents = $state.raw<Contents>();
+  contents = $state.raw<CheckoutContents>();
   /** The files that the last run has read. */
   files = $state.raw<Files>({});
   /** The folder's files when the student last came back to the page, if that was after the last run began. */
@@ -314,7 +285,7 @@ export class CheckoutSession {
   private async detect(files: Files, step: Step): Promise<void> {
     this.setStatus(this.m.detecting);
     try {
-      this.contents = await step(this.startReporter().callJson<Contents>('contents', JSON.stringify(files)));
+      this.contents = await step(this.startReporter().call('contents', files));
     } catch (e) {
       if (!(e instanceof GraderError && e.response.problems)) throw e;
       const reasons = e.response.problems.map((p) => (p.file ? `${p.file}: ` : '') + p.reason[this.lang]);
@@ -375,9 +346,7 @@ export class CheckoutSession {
     const analyze = async (): Promise<void> => {
       const reporter = this.startReporter();
       await step(reporter.open(options, wasm));
-      this.analysis = await step(
-        reporter.callJson<Analysis>('analyze', `[${rawOutcomes.join()}]`, milliseconds, onReference?.wasm),
-      );
+      this.analysis = await step(reporter.call('analyze', rawOutcomes, milliseconds, onReference?.wasm));
     };
     await analyze();
     if (failed) {
@@ -388,7 +357,7 @@ export class CheckoutSession {
 
     this.setStatus(this.m.findingRaces);
     try {
-      this.races = await step(this.startReporter().callJson<RaceCheck>('warn'));
+      this.races = await step(this.startReporter().call('warn'));
     } catch (e) {
       if (e instanceof CancelledError) throw e;
       // The search may have crashed the worker that holds the result.
@@ -402,8 +371,7 @@ export class CheckoutSession {
   private showReport(buildError?: ErrorResponse): void {
     const { lang, files } = this;
     const reporter = this.startReporter();
-    this.report = (options) =>
-      reporter.callJson<string>('report', JSON.stringify({ ...options, lang, files, buildError }));
+    this.report = (options) => reporter.call('report', { ...options, lang, files, buildError });
   }
 
   private setStatus(text: string): void {

@@ -25,7 +25,7 @@
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import LogButton from '../workbench/LogButton.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
-  import { type Case, type CheckedRepair, type Fix, reindent, type Study } from './cases.ts';
+  import { type Case, type CaseFix, type CheckedRepair, reindent, type Study } from './cases.ts';
   import EventChoice from './EventChoice.svelte';
   import { clinicMessages } from './messages.ts';
   import RepairHints from './RepairHints.svelte';
@@ -83,7 +83,7 @@
    * The proposed fix that the learner chose last. Each click wraps the fix in a new object, so that choosing the same
    * fix again also counts as a change and resets the editor.
    */
-  let chosen = $state.raw<{ fix: Fix } | null>(null);
+  let chosen = $state.raw<{ fix: CaseFix } | null>(null);
   /** The result of the last check of the learner's code. A pass goes when that code changes. */
   let repair = $state.raw<CheckedRepair>();
   /** Whether the code has changed since the failed run in `repair`. */
@@ -157,7 +157,7 @@
   }
 
   /** Applies one of the proposed fixes in the editor. */
-  function applyFix(fix: Fix): void {
+  function applyFix(fix: CaseFix): void {
     chosen = { fix };
 
     // Opening the editor narrows the text column, which can push the focused button out of view.

@@ -28,7 +28,7 @@
   import { StoredRepair } from '../workbench/storedRepair.svelte.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
-  import type { Case, CheckedRepair, Fix } from './cases.ts';
+  import type { Case, CaseFix, CheckedRepair } from './cases.ts';
   import { clinicMessages } from './messages.ts';
   import { RepairCheck } from './repairCheck.svelte.ts';
   import { extractBuggyFunction, withImports } from './serverSource.ts';
@@ -40,7 +40,7 @@
     name: string;
     clinicCase: Case;
     /** The proposed fix that the learner chose, if any. Each new value replaces the editor's text. */
-    chosen: { fix: Fix } | null;
+    chosen: { fix: CaseFix } | null;
     /** The line that the learner wants to edit, if any. Each new value moves the focus there. */
     wanted: { line: number } | null;
     /** Called whenever the last check's result changes, or whether it is about the editor's code. */

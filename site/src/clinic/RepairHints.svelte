@@ -3,7 +3,7 @@
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import type { Text } from '../lesson/scenarios.ts';
-  import { type Fix, reindent } from './cases.ts';
+  import { type CaseFix, reindent } from './cases.ts';
   import { clinicMessages } from './messages.ts';
   import { reveal } from './reveal.ts';
 
@@ -11,9 +11,9 @@
     lang: Lang;
     /** The hints before the last one. */
     hints: Text[];
-    fixes: Fix[];
-    chosen: Fix | undefined;
-    onchoose: (fix: Fix) => void;
+    fixes: CaseFix[];
+    chosen: CaseFix | undefined;
+    onchoose: (fix: CaseFix) => void;
   }
   let { lang, hints, fixes, chosen, onchoose }: Props = $props();
 

@@ -1,12 +1,11 @@
 // Prepares the recorded failing run of a case for the player.
-import type { Plain, RunInfo } from '../player/decodedRun.ts';
+import type { Plain, RecordedRun } from '../base/go.d.ts';
 import type { Model } from '../player/model.ts';
 import { openRun, traceOf } from '../player/recordedRun.ts';
 import { Kind, type TraceRecord } from '../player/trace.ts';
 import type { VariablesInfo } from '../player/variables.ts';
 
-/** The content of a file in labs/clinic/runs. `trace` is the trace file, in base64. */
-export type RecordedRun = RunInfo & { trace: string };
+export type { RecordedRun };
 
 /** Returns the player's model of a run. Unless `namesProperty` is set, it doesn't answer the first question. */
 export function modelOf(info: RecordedRun, namesProperty: boolean): Model {

@@ -6,22 +6,12 @@
 // The Go package grader/internal/learn/repair then decides whether the server is repaired, as it does for
 // `grade clinic`, and explains a failure of either stage.
 import type { Lang } from '../base/lang.ts';
-import type { Failure, Files, Outcome, Text } from '../grader/api.ts';
+import type { Files, RepairVerdict } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import type { ResultRecorder } from '../workbench/keepVersion.ts';
 import type { Workbench } from '../workbench/workbench.svelte.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import type { Case, CheckedRepair } from './cases.ts';
-
-/** The clinic's decision about a repair. It mirrors Verdict in grader/internal/learn/repair. */
-export interface RepairVerdict {
-  headline: Text;
-  /** The test to show to the learner. It is absent if the server is repaired. */
-  failed?: { part: string; name: string; failure: Failure };
-  /** The index of the failed run among the lab's runs and the judge's scripts. It is -1 if no replay shows a failure. */
-  run: number;
-  outcome?: Outcome;
-}
 
 export class RepairCheck {
   /** The finished fraction of the second stage, or undefined unless that stage is running. */
@@ -104,8 +94,7 @@ export class RepairCheck {
     const program = { ...graded, options: { ...graded.options, exam: true } };
     await judge.open(program.options, program.wasm);
     const { test, needs } = this.clinicCase;
-    const task = JSON.stringify({ file: this.file, test, needs });
-    const verdict = await judge.callJson<RepairVerdict>('repair', `[${graded.rawOutcomes.join()}]`, task);
+    const verdict = await judge.call('repair', graded.rawOutcomes, { file: this.file, test, needs });
 
     const repaired = !verdict.failed;
     this.result = { ...this.runToPlay(verdict, program, ownTest), verdict, workerPool, repaired };

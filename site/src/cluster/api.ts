@@ -15,8 +15,11 @@
 //
 // Times are nanoseconds of virtual time unless a comment gives another unit.
 
+import type { ClusterRefusal } from '../base/go.d.ts';
 import { RecordDecoder, type TraceRecord } from '../player/trace.ts';
 import { sendSimulator } from './load.ts';
+
+export type { ClusterRefusal };
 
 /** A request to the web worker. Each `op` is documented at the method of ClusterWorker that has the same name. */
 export type WorkerRequest =
@@ -54,17 +57,6 @@ export interface WorkerResponse {
   /** For `election`, the duration of the election in virtual milliseconds. */
   ms?: number;
 }
-
-/** The reason why a cluster didn't perform an action. wasm/internal/session/refusal.go explains each one. */
-export type ClusterRefusal =
-  | 'noSuchServer'
-  | 'messageGone'
-  | 'clientBusy'
-  | 'slowHeartbeat'
-  | 'badSetting'
-  | 'badText'
-  | 'runFull'
-  | 'unsupported';
 
 /** The cluster rejected an action or another request. The message is English, so show the user the `reason`. */
 export class ActionError extends Error {

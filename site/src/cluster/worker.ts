@@ -2,28 +2,8 @@
 
 // Go's loader defines the global class Go.
 import '../../public/wasm/wasm_exec.js';
-import type { ClusterRefusal, WorkerMessage, WorkerRequest, WorkerResponse } from './api.ts';
-
-/**
- * The API that wasm/cluster/main.go exposes to JavaScript. On success, `create`, `rewind` and `advance` return the new
- * virtual time in nanoseconds.
- */
-export interface WasmCluster {
-  /** The version of the simulation. */
-  engine: string;
-  create(script: string): number | { error: string };
-  rewind(t: number, actions: number): number | { error: string };
-  act(action: string): { line: string } | { error: string; refusal: ClusterRefusal };
-  advance(t: number, budget: number): number;
-
-  /** Returns the records since the last call, in the binary trace format. */
-  take(): Uint8Array;
-  /** Returns the messages in flight as pairs of float64 values: message ID, arrival time. */
-  flights(): Uint8Array;
-  hash(): string;
-  script(): string;
-  election(seed: number, min: number, max: number, limit: number): number;
-}
+import type { ClusterFunctions } from '../base/go.d.ts';
+import type { WorkerMessage, WorkerRequest, WorkerResponse } from './api.ts';
 
 /** The class Go that Go's loader, wasm_exec.js, defines. */
 export type GoLoader = new () => {
@@ -45,14 +25,14 @@ function keepOutput(): void {
   };
 }
 
-async function load(): Promise<WasmCluster> {
+async function load(): Promise<ClusterFunctions> {
   keepOutput();
   const go = new Go();
   const instance = await WebAssembly.instantiate(simulator, go.importObject);
 
   // The Go program passes its API to the global function raftlabReady once it is running.
   return new Promise((ready) => {
-    (self as unknown as { raftlabReady: (e: WasmCluster) => void }).raftlabReady = ready;
+    (self as unknown as { raftlabReady: (e: ClusterFunctions) => void }).raftlabReady = ready;
     void go.run(instance);
   });
 }
@@ -61,7 +41,7 @@ let simulator: WebAssembly.Module;
 
 /** An instance of the Go program, which has one cluster at a time. */
 interface Instance {
-  engine: Promise<WasmCluster>;
+  engine: Promise<ClusterFunctions>;
   /** The cluster's current virtual time in nanoseconds. */
   now: number;
   /** Whether a call has thrown an exception. The program may then be unusable, for example if it failed to load. */
@@ -85,7 +65,11 @@ function close(cluster: number): void {
   instances.delete(cluster);
 }
 
-function handleRequest(instance: Instance, cluster: WasmCluster, request: WorkerRequest): WorkerResponse {
+function handleRequest(
+  instance: Instance,
+  cluster: ClusterFunctions,
+  request: WorkerRequest,
+): WorkerResponse {
   const response: WorkerResponse = { now: instance.now };
   const setTimeOrError = (r: number | { error: string }) => {
     if (typeof r === 'object') response.error = r.error;
@@ -105,8 +89,8 @@ function handleRequest(instance: Instance, cluster: WasmCluster, request: Worker
 
     case 'act': {
       const r = cluster.act(request.action);
-      if ('error' in r) return { ...response, ...r };
-      response.text = r.line;
+      if (typeof r === 'object') return { ...response, ...r };
+      response.text = r;
       break;
     }
     case 'hash':

@@ -3,8 +3,8 @@
   import type { ChangeSummary } from '../grader/api.ts';
 
   interface Props {
-    /** The comparison. Nothing is shown if it is null or undefined. */
-    change: ChangeSummary | null | undefined;
+    /** The comparison. Nothing is shown if it is undefined. */
+    change: ChangeSummary | undefined;
     /** Whether the comparison is still being computed. */
     busy: boolean;
   }

@@ -3,16 +3,13 @@
 import { engine } from '../../../internal/sandbox/host/engine_js.mjs';
 // Go's loader defines the global class Go.
 import '../../public/wasm/wasm_exec.js';
-
-/** The functions that grader/web/main.go exposes to JavaScript, by name. */
-interface GraderApi {
-  [name: string]: (...args: unknown[]) => unknown;
-}
+import type { GraderFunctions, GradingOptions, Json } from './api.ts';
+import { fromJson } from './json.ts';
 
 /**
  * A request from the main thread. The response repeats its `id`.
  * - start: instantiates the grader. It has no response, and all other requests wait for it.
- * - open: loads a learner's program. `order` is the GradingOptions as JSON.
+ * - open: loads a learner's program.
  * - hunt: runs a random scenario, and reports progress while it shrinks a failure.
  * - call: calls any other function of the grader.
  */
@@ -21,12 +18,12 @@ export type WorkerRequest =
   | {
       id: number;
       op: 'open';
-      order: string;
+      order: Json<GradingOptions>;
       wasm: Uint8Array;
       compiled?: { hash: string; module: WebAssembly.Module };
     }
   | { id: number; op: 'hunt'; scenario: number }
-  | { id: number; op: 'call'; name: string; args: unknown[] };
+  | { id: number; op: 'call'; name: keyof GraderFunctions; args: unknown[] };
 
 declare const Go: new () => {
   importObject: WebAssembly.Imports;
@@ -35,7 +32,7 @@ declare const Go: new () => {
 
 /** Runs the learner's program on the browser's WebAssembly engine, on behalf of the grader. */
 const hostEngine = engine();
-let api: GraderApi;
+let api: GraderFunctions;
 let onModule: (module: WebAssembly.Module) => void;
 const started = new Promise<WebAssembly.Module>((resolve) => (onModule = resolve)).then(start);
 
@@ -49,7 +46,7 @@ async function start(module: WebAssembly.Module): Promise<void> {
 
   // The Go program passes its API to the global function raftlabReady once it is running.
   await new Promise<void>((ready) => {
-    (self as unknown as { raftlabReady: (a: GraderApi) => void }).raftlabReady = (a) => {
+    (self as unknown as { raftlabReady: (a: GraderFunctions) => void }).raftlabReady = (a) => {
       api = a;
       ready();
     };
@@ -68,8 +65,8 @@ self.onmessage = async (e: MessageEvent<WorkerRequest>) => {
     switch (request.op) {
       case 'open': {
         if (request.compiled) hostEngine.modules.set(request.compiled.hash, request.compiled.module);
-        const opened = api['open']!(request.order, request.wasm) as string;
-        const { module: hash } = JSON.parse(opened) as { module?: string };
+        const opened = api.open(request.order, request.wasm);
+        const { module: hash } = fromJson(opened); // undefined after an error
 
         // Evict the compiled modules of earlier programs. Keep the current program's module. Also keep the most
         // recently added module, because it may be an instrumented copy of the current program.
@@ -79,12 +76,12 @@ self.onmessage = async (e: MessageEvent<WorkerRequest>) => {
         break;
       }
       case 'hunt':
-        answer = api['hunt']!(request.scenario, (done: number) =>
+        answer = api.hunt(request.scenario, (done) =>
           self.postMessage({ id: request.id, progress: { done, total: 0 } }),
         );
         break;
       case 'call':
-        answer = api[request.name]!(...request.args);
+        answer = Reflect.apply(api[request.name], undefined, request.args);
         break;
     }
     self.postMessage({ id: request.id, answer });

@@ -3,28 +3,30 @@
 //
 // - grader.ts (this file) is the main thread's client for the web worker in grader-worker.ts.
 // - workerClient.ts matches a web worker's responses to the requests.
-// - api.ts declares the types of the messages.
+// - api.ts declares the types of the calls, and json.ts keeps JSON as text where parsing would change it.
 // - load.ts downloads the grader and the Go toolchain, and storedFiles.ts keeps them for later visits.
 //
 // WorkerPool (workbench/workerPool.ts) spreads a grading over several of these web workers.
 
-import type { Decoded } from '../player/decodedRun.ts';
 import {
-  type Counterexample,
-  type ErrorResponse,
-  GraderError,
+  type Decoded,
+  encodeArguments,
+  type GraderArguments,
+  type GraderResults,
   type GradingOptions,
-  type Run,
+  type HuntResult,
+  type Json,
+  type OpenedProgram,
+  parseResponse,
 } from './api.ts';
+import { toJson } from './json.ts';
 import { type EditorAssets, loadGrader, type ProgressCallback } from './load.ts';
 import { WorkerClient } from './workerClient.ts';
 
-/** The grader's response after it loads a learner's program. */
-interface OpenedProgram {
-  /** The hash of the program's WebAssembly module. */
-  module: string;
-  runs: Run[];
-}
+/** The functions that give the grader data for later calls. */
+type SetupFunction = 'library' | 'docs';
+/** The functions that GraderWorker.call accepts. The others need a special request. */
+export type PlainFunction = Exclude<keyof GraderArguments, SetupFunction | 'open' | 'hunt'>;
 
 function startWorker(): Worker {
   const worker = new Worker(new URL('./grader-worker.ts', import.meta.url), {
@@ -49,28 +51,22 @@ export class GraderWorker {
    */
   constructor(library?: Pick<EditorAssets, 'manifest' | 'export'>) {
     this.client = new WorkerClient('grader-worker.js', startWorker);
-    if (library) this.provide('library', JSON.stringify(library.manifest), library.export);
+    if (library) this.provide('library', library.manifest, library.export);
   }
 
   /** Gives the grader data that it keeps for later calls. If the grader can't start, those calls report it. */
-  provide(name: 'library' | 'docs', ...args: unknown[]): void {
-    this.client.setUp(name, { op: 'call', name, args }).catch(() => undefined);
+  provide<Name extends SetupFunction>(name: Name, ...args: GraderArguments[Name]): void {
+    this.client.setUp(name, { op: 'call', name, args: encodeArguments(args) }).catch(() => undefined);
   }
 
-  /** Calls a function of the grader, and returns its result without parsing it or checking for an error. */
-  private callRaw(name: string, ...args: unknown[]): Promise<unknown> {
-    return this.client.call({ op: 'call', name, args });
-  }
-
-  /** Calls a function of the grader that returns JSON, and parses the result. Throws a GraderError on failure. */
-  async callJson<T>(name: string, ...args: unknown[]): Promise<T> {
-    return parseResponse<T>(await this.callRaw(name, ...args));
-  }
-
-  /** Calls a function of the grader that returns a JavaScript object. Throws a GraderError on failure. */
-  async callObject<T>(name: string, ...args: unknown[]): Promise<T> {
-    const v = await this.callRaw(name, ...args);
-    return typeof v === 'string' ? parseResponse<T>(v) : (v as T);
+  /** Calls a function of the grader. Throws a GraderError if it fails. */
+  async call<Name extends PlainFunction>(
+    name: Name,
+    ...args: GraderArguments[Name]
+  ): Promise<GraderResults[Name]> {
+    return parseResponse<GraderResults[Name]>(
+      await this.client.call({ op: 'call', name, args: encodeArguments(args) }),
+    );
   }
 
   /**
@@ -83,12 +79,15 @@ export class GraderWorker {
     compiled?: { hash: string; module: WebAssembly.Module },
   ): Promise<OpenedProgram & { compiled: WebAssembly.Module }> {
     this.options = options;
-    const response = await this.client.setUp<{ opened: string; compiled: WebAssembly.Module }>('open', {
-      op: 'open',
-      order: JSON.stringify(options),
-      wasm,
-      compiled,
-    });
+    const response = await this.client.setUp<{ opened: Json<OpenedProgram>; compiled: WebAssembly.Module }>(
+      'open',
+      {
+        op: 'open',
+        order: toJson(options),
+        wasm,
+        compiled,
+      },
+    );
     return { ...parseResponse<OpenedProgram>(response.opened), compiled: response.compiled };
   }
 
@@ -96,19 +95,11 @@ export class GraderWorker {
    * Runs the random scenario with the given number. If the scenario fails, the grader shrinks it to a smaller failing
    * scenario. Shrinking takes many runs, and `onShrinkProgress` receives the number of runs so far.
    */
-  async hunt(
-    scenario: number,
-    onShrinkProgress: (runs: number) => void,
-  ): Promise<{ virtual: number; found?: Counterexample }> {
-    return parseResponse(await this.client.call({ op: 'hunt', scenario }, (p) => onShrinkProgress(p.done)));
+  async hunt(scenario: number, onShrinkProgress: (runs: number) => void): Promise<HuntResult> {
+    return parseResponse<HuntResult>(
+      await this.client.call({ op: 'hunt', scenario }, (p) => onShrinkProgress(p.done)),
+    );
   }
-}
-
-/** Parses a JSON response of the grader, and throws a GraderError if it is an ErrorResponse. */
-function parseResponse<T>(text: unknown): T {
-  const v = JSON.parse(String(text)) as T | ErrorResponse;
-  if (v && typeof v === 'object' && 'error' in v) throw new GraderError(v);
-  return v as T;
 }
 
 let decoderWorker: GraderWorker | undefined;
@@ -120,5 +111,5 @@ let decoderWorker: GraderWorker | undefined;
 export async function decodePayloads(trace: Uint8Array, progress: ProgressCallback): Promise<Decoded> {
   await loadGrader(progress);
   decoderWorker ??= new GraderWorker();
-  return decoderWorker.callJson<Decoded>('decoded', trace);
+  return decoderWorker.call('decoded', trace);
 }

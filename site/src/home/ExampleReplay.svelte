@@ -2,9 +2,9 @@
   // Plays the run of Example.astro. It opens paused, at the broken rule.
   import { onMount } from 'svelte';
   import { fetchGzippedText } from '../base/fetchFile.ts';
+  import type { Failure, RecordedRun } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import { markCause } from '../player/cause.ts';
-  import type { Failure, RunInfo } from '../player/decodedRun.ts';
   import type { Model } from '../player/model.ts';
   import Player from '../player/Player.svelte';
   import { openRun, traceOf } from '../player/recordedRun.ts';
@@ -16,7 +16,7 @@
   let at = $state(0);
 
   function open(json: string): void {
-    const info = JSON.parse(json) as RunInfo & { trace: string; failure: Failure };
+    const info = JSON.parse(json) as RecordedRun & { failure: Failure };
     const model = openRun(traceOf(info), info);
     const cause = markCause(model, info.failure);
     time = model.record(cause)!.t;

@@ -24,7 +24,7 @@ import { CancelledError } from '../grader/workerClient.ts';
 import { describeRecord } from '../player/describe.ts';
 import { playerMessages } from '../player/messages.ts';
 import type { Mark, Model } from '../player/model.ts';
-import { callLiveCluster, ProgramEngine } from './engine.ts';
+import { ProgramEngine } from './engine.ts';
 import { type GuidedScenario, ScenarioRunner } from './guidedScenario.svelte.ts';
 import { firstDifference, type ProgramModel, TIME_TOLERANCE_NS } from './model.ts';
 
@@ -200,7 +200,7 @@ export class ClusterController {
   /** Replaces the user's scenario with a new cluster that has no actions. */
   async restart(servers: number, seed: number): Promise<void> {
     await this.queueTail;
-    await this.playScenario(await callLiveCluster<LiveScenario>(this.worker, { op: 'new', servers, seed }));
+    await this.playScenario(await this.worker.call('liveNew', servers, seed));
   }
 
   /** Shows a test run. A failed run opens paused at its failure, and a passed run plays from its start. */
@@ -244,7 +244,7 @@ export class ClusterController {
     const until = Math.floor(this.time);
     return this.enqueueChange(async () => {
       const oldRun = this.activeRun!;
-      const scenario = await callLiveCluster<LiveScenario>(this.worker, { op: 'story', until });
+      const scenario = await this.worker.call('liveScenario', until);
 
       const clusterRun = await this.runScenario(oldRun.program, scenario, until);
       // If readFrom is positive, the servers' variables were not read at the start of the run. Events that are
@@ -283,12 +283,12 @@ export class ClusterController {
     await this.queueTail;
     const { model } = this.activeRun!;
     const until = model.marks.find((k) => k.kind === 'broken')?.t ?? model.end;
-    return callLiveCluster<string>(this.worker, { op: 'scenario', until });
+    return this.worker.call('liveFile', until);
   }
 
   /** Checks the scenario as `grade replay` would. Returns the failure, or null if the scenario passes. */
   async checkScenario(): Promise<Failure | null> {
-    return this.worker.callJson<Failure | null>('replay', await this.exportScenario());
+    return this.worker.call('replay', await this.exportScenario());
   }
 
   close(): void {
@@ -320,9 +320,7 @@ export class ClusterController {
     const followsGuide = !this.userScenario || (oldRun?.runner && oldRun.runner.state !== 'left');
     if (this.scenarioRequest && followsGuide) return this.runGuidedScenario(program, this.scenarioRequest);
 
-    const scenario =
-      this.currentScenario() ??
-      (await callLiveCluster<LiveScenario>(this.worker, { op: 'new', servers: 5, seed: 1 }));
+    const scenario = this.currentScenario() ?? (await this.worker.call('liveNew', 5, 1));
     const lastActionTime = scenario.gestures.at(-1)?.at ?? 0;
     const until = Math.min(oldRun?.model.end ?? lastActionTime, lastActionTime + REPLAY_TAIL_NS);
     const clusterRun = await this.runScenario(program, scenario, until);
@@ -356,11 +354,7 @@ export class ClusterController {
     };
 
     await waitForTurn();
-    const empty = await callLiveCluster<LiveScenario>(this.worker, {
-      op: 'new',
-      servers: scenario.servers,
-      seed: GUIDED_SEED,
-    });
+    const empty = await this.worker.call('liveNew', scenario.servers, GUIDED_SEED);
 
     const plainRun = await this.runScenario(program, empty, 0);
     const runner = new ScenarioRunner(scenario, interactive, plainRun.session, plainRun.model);
@@ -457,10 +451,7 @@ export class ClusterController {
       await this.worker.open({ ...program.options, stage: true }, program.wasm);
       this.openedProgram = program;
     }
-    this.meanings = await callLiveCluster<Meaning[]>(this.worker, {
-      op: 'interpret',
-      answers: this.variableAssignments,
-    });
+    this.meanings = await this.worker.call('liveInterpret', this.variableAssignments);
   }
 
   private activate(clusterRun: ClusterRun): void {

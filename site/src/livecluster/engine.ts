@@ -1,5 +1,5 @@
 // ProgramEngine runs the learner's program in a grader's web worker, as the Engine of a LiveSession. The Go side is
-// grader/internal/learn/livecluster. In its JSON, a scenario is a `story`, and its actions are `gestures`.
+// grader/internal/learn/livecluster. In its JSON, a scenario's actions are `gestures`.
 //
 // The simulation runs ahead of the playhead (the virtual time on display), and cannot run backward. An action at the
 // playhead would therefore require a replay of the whole scenario. To avoid that delay, the web worker keeps a second
@@ -9,14 +9,9 @@
 
 import { ActionError, type ClusterUpdate, type Engine } from '../cluster/api.ts';
 import { parseScript } from '../cluster/session.ts';
-import {
-  type Decoded,
-  type Failure,
-  GraderError,
-  type LiveScenario,
-  type LiveUpdate,
-} from '../grader/api.ts';
+import { type Failure, type GraderArguments, GraderError, type LiveScenario } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
+import { fromJson } from '../grader/json.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import { Kind, newRecord, RecordDecoder } from '../player/trace.ts';
 import { ProgramModel, type ProgramRecord } from './model.ts';
@@ -31,13 +26,6 @@ const CALL_BUDGET_MS = 12;
  * catches up, and after each action.
  */
 const STANDBY_PAUSE_MS = 100;
-
-/**
- * Calls an operation of the Go package livecluster, such as 'new' or 'follow', and parses the JSON result. For
- * operations that return records, use ProgramEngine.
- */
-export const callLiveCluster = <T>(worker: GraderWorker, call: object): Promise<T> =>
-  worker.callJson<T>('stage', JSON.stringify(call));
 
 export class ProgramEngine implements Engine {
   ended = false;
@@ -66,7 +54,7 @@ export class ProgramEngine implements Engine {
   /** Starts a scenario. Records before time `from` are omitted. */
   startScenario(scenario: LiveScenario, from = 0): Promise<ClusterUpdate> {
     this.scenario = scenario;
-    return this.call({ op: 'play', story: scenario, from });
+    return this.call('livePlay', scenario, from);
   }
 
   /**
@@ -74,7 +62,7 @@ export class ProgramEngine implements Engine {
    * are not read before the time `from`.
    */
   startTest(run: number, from: number, until: number): Promise<ClusterUpdate> {
-    return this.call({ op: 'watch', run, from, until });
+    return this.call('liveWatch', run, from, until);
   }
 
   async create(script: string, from: number): Promise<ClusterUpdate> {
@@ -89,14 +77,14 @@ export class ProgramEngine implements Engine {
   }
 
   async act(action: string): Promise<{ line: string; update: ClusterUpdate }> {
-    const { line, ...update } = await this.prioritize(this.call({ op: 'act', line: action }));
+    const { line, ...update } = await this.prioritize(this.call('liveAct', action));
     this.scenario = { ...this.scenario, gestures: [...this.scenario.gestures, { at: update.now, line }] };
     return { line, update };
   }
 
   async advance(t: number, budget = CALL_BUDGET_MS): Promise<ClusterUpdate> {
     try {
-      return await this.call({ op: 'advance', until: Math.ceil(t), budget });
+      return await this.call('liveAdvance', Math.ceil(t), budget);
     } catch (e) {
       if (!(e instanceof CancelledError)) throw e;
       // The page has removed a player in the middle of its playback, and ended the web worker. The run ends here.
@@ -115,11 +103,7 @@ export class ProgramEngine implements Engine {
       for (let reached = -1; reached !== this.playheadTime && !this.closed;) {
         if (this.priorityCalls === 0) {
           const until = this.playheadTime;
-          const caughtUp = await callLiveCluster<boolean>(this.worker, {
-            op: 'follow',
-            until,
-            budget: CALL_BUDGET_MS,
-          });
+          const caughtUp = await this.worker.call('liveFollow', until, CALL_BUDGET_MS);
           if (!caughtUp) continue;
           reached = until;
         }
@@ -152,21 +136,19 @@ export class ProgramEngine implements Engine {
     return { records: [], now: this.now, flights: new Float64Array(0), line: '' };
   }
 
-  /** Calls an operation that returns records, and attaches the server steps and decoded payloads to those records. */
-  private async call(call: object): Promise<ClusterUpdate & { line: string }> {
+  /** Calls a function that returns records, and attaches the server steps and decoded payloads to those records. */
+  private async call<Name extends 'livePlay' | 'liveWatch' | 'liveAdvance' | 'liveAct'>(
+    name: Name,
+    ...args: GraderArguments[Name]
+  ): Promise<ClusterUpdate & { line: string }> {
     if (this.closed) return this.emptyUpdate();
 
-    const answer = await this.worker
-      .callObject<{ footage: string; decoded: string; records: Uint8Array; line: string }>(
-        'stage',
-        JSON.stringify(call),
-      )
-      .catch((e: unknown) => {
-        throw e instanceof GraderError ? new ActionError(e.message) : e;
-      });
+    const answer = await this.worker.call(name, ...args).catch((e: unknown) => {
+      throw e instanceof GraderError ? new ActionError(e.message) : e;
+    });
 
-    const update = JSON.parse(answer.footage) as LiveUpdate;
-    const decoded = JSON.parse(answer.decoded) as Decoded;
+    const update = fromJson(answer.update);
+    const decoded = fromJson(answer.decoded);
     let records: ProgramRecord[] = new RecordDecoder().push(answer.records);
     for (const [i, r] of records.entries()) {
       r.step = update.steps[i];

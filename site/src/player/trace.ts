@@ -5,74 +5,10 @@
 // the records. RecordDecoder accepts the records in chunks of any size, because a running cluster keeps appending to
 // its trace.
 
-/**
- * The kinds of records. The numbers match internal/sim/record.go, which lists the fields that each kind uses. The less
- * obvious kinds are:
- * - Request, Respond: a server receives a request such as Start, and answers it.
- * - Observe: reports a server's Raft state, such as its term and role.
- * - Fault, Busy: a server's program fails, or is stuck in a busy loop.
- * - Link, Dup: a link's settings change, or the network duplicates a message.
- * - Arm: a fault, such as a crash, is scheduled for later.
- * - Freeze, Thaw: a server stops as under SIGSTOP, and continues.
- * - Line, Phase: the test reaches a source line, or a named milestone.
- * - Invoke, Return: a client's operation starts, or returns.
- */
-export const Kind = {
-  Boot: 1,
-  Tick: 2,
-  Receive: 3,
-  CallFailed: 4,
-  Request: 5,
-  Send: 16,
-  Save: 17,
-  WriteAhead: 18,
-  Apply: 19,
-  ApplySnapshot: 20,
-  Respond: 21,
-  Observe: 22,
-  LogWrite: 23,
-  LogCompact: 24,
-  Print: 25,
-  Note: 26,
-  Fault: 27,
-  Busy: 28,
-  Crash: 32,
-  Cut: 33,
-  Heal: 34,
-  Link: 35,
-  Drop: 36,
-  Dup: 37,
-  Arm: 38,
-  Freeze: 39,
-  Thaw: 40,
-  Line: 48,
-  Invoke: 49,
-  Return: 50,
-  Violation: 51,
-  Phase: 52,
-} as const;
+import type { TraceHeader as WrittenHeader } from '../base/go.d.ts';
+import { DropReason, Kind, MsgKind, Role } from './traceConstants.ts';
 
-/** The IDs in the name of a Drop record. They match internal/sim/network.go, and messages.ts has their texts. */
-export const DropReason = {
-  Loss: 'lost',
-  Cut: 'cut',
-  Down: 'receiver down',
-  Stale: 'nobody waits for it',
-  Asked: 'dropped by hand',
-} as const;
-
-/** A server's role in Raft. Unknown means that the trace doesn't reveal the role. */
-export const Role = {
-  Unknown: 0,
-  Follower: 1,
-  PreCandidate: 2,
-  Candidate: 3,
-  Leader: 4,
-  Learner: 5,
-} as const;
-
-/** The kinds of messages: a message that expects no reply, an RPC request, and an RPC reply. */
-export const MsgKind = { OneWay: 1, Call: 2, Reply: 3 } as const;
+export { DropReason, Kind, MsgKind, Role };
 
 /** A server's Raft state, as reported by an Observe record. */
 export interface Status {
@@ -130,23 +66,8 @@ export const msgKind = (send: TraceRecord): number => send.term || MsgKind.OneWa
 
 export const isReply = (send: TraceRecord): boolean => msgKind(send) === MsgKind.Reply;
 
-export interface TraceHeader {
-  engine?: string;
-  lab?: string;
-  test?: string;
-  seed?: number;
-  servers: number;
-  clients: number;
-  /** The number of servers in each Raft group. Absent if all servers form one group. */
-  groupSize?: number;
-  /** The SHA-256 hash of the student's WebAssembly module. Absent if the servers run raftlab's built-in Raft. */
-  module?: string;
-  /** The failure message, keyed by language. */
-  failure?: Record<string, string>;
-  /** The source text of the test's lines, keyed by "file:line". */
-  lines?: Record<string, string>;
-  extra?: Record<string, string>;
-}
+/** A trace may come from a link or a file, so the player relies only on its numbers of nodes. */
+export type TraceHeader = Partial<WrittenHeader> & Pick<WrittenHeader, 'servers' | 'clients'>;
 
 /** The error for an unreadable trace. `code` selects the message that the user sees. */
 export class TraceError extends Error {

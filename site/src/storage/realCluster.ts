@@ -1,28 +1,11 @@
 // Adds the program for "go run ." to a download, and removes it from a zip that is opened. The browser can't run that
 // program, so drafts, backups and share links don't carry it. See the Go package grader/internal/learn/realcluster.
-import type { Files } from '../grader/api.ts';
+import type { Files, RealCluster } from '../grader/api.ts';
 import { filterFiles } from './files.ts';
 import { earlierHead } from './goMod.stored.ts';
 import { dirOf, hashText } from './labBorders.ts';
 
-/** The output of grader/internal/learn/realcluster/sitedata. */
-export interface RealCluster {
-  /** The Go module of a folder that starts from our skeletons. */
-  module: string;
-  program: Files;
-  /** The file that only folders with the program have. */
-  markerFile: string;
-  /** The program's file that needs the learner's package kv. */
-  storeFile: string;
-  /** `section` is appended to a README, and `head` begins it if the folder has none. */
-  readmes: Record<string, { head: string; section: string }>;
-  /** The skeleton's files that the program replaces. */
-  stubs: Files;
-  /** The hashes of those files in all releases. */
-  stubHashes: Record<string, number[]>;
-  /** The hashes of the program's files, and of our section of each README, where earlier releases differ. */
-  outdatedHashes: Record<string, number[]>;
-}
+export type { RealCluster };
 
 /** Begins a section of a README. */
 const HEADING = '\n## ';

@@ -3,7 +3,7 @@
   // at once. A separate worker then records the run, so that a long recording delays no grading.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type { CompiledProgram, Failure, Run, RunInfo } from '../grader/api.ts';
+  import type { CompiledProgram, Failure, Run } from '../grader/api.ts';
   import type { GraderWorker } from '../grader/grader.ts';
   import type { ExplainedFailure } from '../player/decodedRun.ts';
   import type { Model } from '../player/model.ts';
@@ -54,7 +54,7 @@
 
   async function record(worker: GraderWorker, { options, wasm }: CompiledProgram): Promise<Model> {
     await worker.open(options, wasm);
-    const info = await worker.callJson<RunInfo & { trace: string }>('recording', JSON.stringify(run));
+    const info = await worker.call('recording', run);
     const shown = explained ?? failure;
     return openRun(traceOf(info), { ...info, ...(shown && { failure: shown }) });
   }

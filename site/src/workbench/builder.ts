@@ -2,7 +2,7 @@
 // them. The compiler can't be interrupted, so builds wait here for their turn. A build that nobody needs any more when
 // its turn comes is dropped.
 
-import type { BuildCommand, Files } from '../grader/api.ts';
+import type { Files } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
 import {
   type CompilerAssets,
@@ -174,12 +174,7 @@ export class Builder {
     const tools = await this.loadCompiler(listener.onProgress);
 
     listener.onPhase('check');
-    const { commands } = await this.editorWorker.callObject<{ commands: BuildCommand[] }>(
-      'plan',
-      JSON.stringify(files),
-      lab,
-      raft,
-    );
+    const { commands } = await this.editorWorker.call('plan', files, lab, raft);
     throwIfUnwanted();
 
     const compiler = await this.startCompiler(tools);
@@ -202,7 +197,7 @@ export class Builder {
       );
     } catch (e) {
       // The 'explain' call parses the compiler's output, and throws a GraderError with the errors' positions.
-      if (e instanceof CompileError) await this.editorWorker.callJson('explain', e.output);
+      if (e instanceof CompileError) await this.editorWorker.call('explain', e.output);
       throw e;
     }
   }

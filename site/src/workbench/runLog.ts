@@ -19,7 +19,7 @@ export interface LogSource {
 interface LogOptions {
   lang: Lang;
   /** Resolves to the run's failure as the page explains it. The log marks the rows of that explanation. */
-  shownFailure?: Promise<Pick<Failure, 'time' | 'message'> | undefined> | undefined;
+  shownFailure?: Promise<Failure | undefined> | undefined;
   /** The only file that the learner can see: its path in the program, and its name on the page. */
   onlyFile?: { path: string; name: string };
 }
@@ -42,8 +42,7 @@ export function logOfRun(
         const [explained] = await Promise.all([shownFailure, worker.open(verdict.options, verdict.wasm)]);
         signal.throwIfAborted();
         const shown = { run: outcome.run, failure: explained ?? outcome.failure };
-        const request = { ...options, index, outcome: shown, verbose };
-        return await worker.callJson<string>('log', JSON.stringify(request));
+        return await worker.call('log', { ...options, index, outcome: shown, verbose });
       } finally {
         stop();
       }

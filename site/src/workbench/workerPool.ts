@@ -18,6 +18,7 @@ import {
   type BlameAnswer,
   type BlameQuestion,
   type BriefQuestion,
+  type BrokenRule,
   type CompiledProgram,
   type Counterexample,
   type EditorResponses,
@@ -25,9 +26,13 @@ import {
   type Failure,
   type Files,
   type Finding,
+  type FinishedRun,
   type Fix,
+  type GraderArguments,
   GraderError,
+  type GraderResults,
   type GradingOptions,
+  type Json,
   type Lab,
   type Outcome,
   type Problem,
@@ -35,8 +40,10 @@ import {
   type Result,
   type Review,
   type Run,
+  type RunResponse,
 } from '../grader/api.ts';
 import { GraderWorker } from '../grader/grader.ts';
+import { fromJson, jsonArray, toJson } from '../grader/json.ts';
 import { type EditorAssets, loadDocs, loadEditorAssets, type ProgressCallback } from '../grader/load.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import type { ExplainedFailure } from '../player/decodedRun.ts';
@@ -44,7 +51,7 @@ import { readLastFailures, writeLastFailures } from '../storage/lastFailures.ts'
 import { type Build, Builder } from './builder.ts';
 import { JobQueue, type Urgency } from './jobQueue.ts';
 import { codeMessages } from './messages.ts';
-import { executeRuns, type Runner, type RunResponse, runKey, type StartedRuns } from './runs.ts';
+import { executeRuns, type Runner, runKey, type StartedRuns } from './runs.ts';
 
 /** Receives progress reports during a grading. */
 export interface GradingListener {
@@ -80,14 +87,17 @@ const silentListener: GradingListener = {
   onOutcome: ignore,
 };
 
+/** The outcomes of all runs, with null for a skipped run. */
+type RawOutcomes = Json<(Outcome | null)[]>;
+
 /** The result of a finished grading, with methods that start the slower analyses on demand. */
 export interface Verdict extends CompiledProgram {
   result: Result;
   runs: Run[];
   /** The outcome of each run, or undefined if the grading skipped the run. */
   outcomes: (Outcome | undefined)[];
-  /** The JSON of each outcome, for passing it back to the grader. */
-  rawOutcomes: string[];
+  /** All outcomes as the grader wrote them, for passing them back to it. */
+  rawOutcomes: RawOutcomes;
   /** The executed runs. If the grading stopped early, another grading can go on from them. */
   started: StartedRuns;
   /** Returns a run's failure with its cause, which is found by repeating the run. Never rejects. */
@@ -134,16 +144,6 @@ interface LoadedProgram extends BuiltProgram {
   hash: string;
   module: WebAssembly.Module;
   runs: Run[];
-}
-
-/** An exam's result after a broken rule or a data race has failed it, as the Go package repair decides. */
-interface BrokenRule {
-  result: Result;
-  /** The grading's runs, followed by those of the exam's scripts. */
-  runs: Run[];
-  /** The index of the run in which a server broke the rule. */
-  run: number;
-  outcome: Outcome;
 }
 
 /** Drops the outcomes of the runs that the result omits. Whether they ran depends on the speed of the workers. */
@@ -209,13 +209,13 @@ export class WorkerPool {
 
   /** Returns the description of a lab, including its parts and tests. */
   lab(name: string): Promise<Lab> {
-    return this.editorWorker.callJson<Lab>('lab', name);
+    return this.editorWorker.call('lab', name);
   }
 
   /** Type-checks the files without compiling them, and returns the errors. */
   async check(files: Files, lab: string, raft: string): Promise<Problem[]> {
     try {
-      await this.editorWorker.callJson('check', JSON.stringify(files), lab, raft);
+      await this.editorWorker.call('check', files, lab, raft);
       return [];
     } catch (e) {
       if (e instanceof GraderError && e.response.problems) return e.response.problems;
@@ -225,7 +225,7 @@ export class WorkerPool {
 
   /** Returns quick fixes that remove unused imports and variables, and add missing imports. */
   fixes(files: Files): Promise<Fix[]> {
-    return this.editorWorker.callJson<Fix[]>('ask', JSON.stringify({ op: 'fix', files }));
+    return this.editorWorker.call('fixes', files);
   }
 
   /**
@@ -243,17 +243,12 @@ export class WorkerPool {
       .then((text) => this.editorWorker.provide('docs', text))
       .catch(() => globalThis.pageLoading?.report('failed'));
     if (op === 'hover') await this.docs; // the other queries are useful without it
-    return this.editorWorker.callJson<EditorResponses[Q]>(
-      'ask',
-      JSON.stringify({ op, files, file, at, name }),
-    );
+    return this.editorWorker.call(op, { files, file, at, name });
   }
 
   /** Returns the warnings of `grade vet`. The files must be free of compile errors. */
-  async vet(files: Files, lab: string, raft: string): Promise<Finding[]> {
-    return (
-      await this.editorWorker.callJson<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft)
-    ).findings;
+  vet(files: Files, lab: string, raft: string): Promise<Finding[]> {
+    return this.editorWorker.call('vet', files, lab, raft);
   }
 
   /**
@@ -261,12 +256,12 @@ export class WorkerPool {
    * the grader workers may be busy searching for the failure's cause.
    */
   blame(question: BlameQuestion): Promise<BlameAnswer> {
-    return this.editorWorker.callJson<BlameAnswer>('blame', JSON.stringify(question));
+    return this.editorWorker.call('blame', question);
   }
 
   /** Returns the short explanation of an exam's failed test. Like `blame`, this uses the editor's worker. */
   brief(question: BriefQuestion): Promise<ExamBrief> {
-    return this.editorWorker.callJson<ExamBrief>('brief', JSON.stringify(question));
+    return this.editorWorker.call('brief', question);
   }
 
   /** Starts a new grader worker. The caller must terminate it. */
@@ -290,8 +285,8 @@ export class WorkerPool {
   }
 
   /** Formats Go source with gofmt. Throws a GraderError with the error's position if the text does not parse. */
-  async format(text: string): Promise<string> {
-    return (await this.editorWorker.callJson<{ text: string }>('format', text)).text;
+  format(text: string): Promise<string> {
+    return this.editorWorker.call('format', text);
   }
 
   /** Downloads the compiler and the linker. Later calls reuse the download, unless it failed. */
@@ -471,9 +466,7 @@ export class WorkerPool {
     listener.onRuns(program.runs);
     listener.onPhase('run');
 
-    // Keep each outcome's original JSON for passing back to the grader. Parsing and encoding it again could change a
-    // seed, because seeds can exceed JavaScript's safe integers.
-    const rawOutcomes: string[] = program.runs.map(() => 'null');
+    const outcomeTexts = new Map<number, Json<Outcome>>();
     const outcomes: Outcome[] = new Array<Outcome>(program.runs.length);
 
     // The causes of failed runs are cached by run index.
@@ -482,7 +475,7 @@ export class WorkerPool {
     const causes = new Map<number, Promise<Failure | undefined>>();
     const withCause = (i: number): Promise<Failure | undefined> => {
       const cause =
-        causes.get(i) ?? this.findCause(program, i, rawOutcomes[i]!, isOutdated).catch(() => undefined);
+        causes.get(i) ?? this.findCause(program, i, outcomeTexts.get(i)!, isOutdated).catch(() => undefined);
       causes.set(i, cause);
       return cause;
     };
@@ -496,25 +489,22 @@ export class WorkerPool {
     let done = 0;
     listener.onProgress(0, program.runs.length);
     const onResponse = (i: number, response: RunResponse): void => {
-      rawOutcomes[i] = response.outcome;
-      const outcome = JSON.parse(response.outcome) as Outcome;
+      outcomeTexts.set(i, response.outcome);
+      const outcome = fromJson(response.outcome);
       outcomes[i] = outcome;
       listener.onOutcome(i, outcome, response.trace);
       done++;
       listener.onProgress(done, outcomes.length);
     };
-    const updateSchedule = async (worker: GraderWorker, finished: string): Promise<number[]> => {
-      const schedule = await worker.callJson<{ pending: number[]; lastFailures: string }>(
-        'schedule',
-        finished,
-      );
+    const updateSchedule = async (worker: GraderWorker, finished: Json<FinishedRun[]>): Promise<number[]> => {
+      const schedule = await worker.call('schedule', finished);
       if (!turn.aborted) writeLastFailures(program.options.lab, schedule.lastFailures);
       return schedule.pending;
     };
     const prepareWorker = async (n: number): Promise<Runner> => {
       const worker = await this.prepareGrader(n, program);
       return {
-        run: (i) => worker.callObject<RunResponse>('run', i),
+        run: (i) => worker.call('run', i),
         pending: (finished) => updateSchedule(worker, finished),
       };
     };
@@ -523,13 +513,16 @@ export class WorkerPool {
     await executeRuns({ ...program, maxWorkers, prepareWorker, onResponse }, turn);
 
     turn.throwIfAborted();
-    const result = await this.grader(0).callJson<Result>('result', `[${rawOutcomes.join()}]`);
+    const rawOutcomes = jsonArray<Outcome | null>(
+      program.runs.map((_, i) => outcomeTexts.get(i) ?? toJson(null)),
+    );
+    const result = await this.grader(0).call('result', rawOutcomes);
     turn.throwIfAborted();
     // The result has changed the list of last failures.
-    await updateSchedule(this.grader(0), '[]');
+    await updateSchedule(this.grader(0), jsonArray([]));
 
     const counted = countedOutcomes(result, program.runs, outcomes);
-    const broken = program.options.exam ? await this.findBrokenRule(rawOutcomes, turn) : undefined;
+    const broken = program.options.exam ? await this.findBrokenRule(rawOutcomes, turn) : null;
     if (broken) {
       counted[broken.run] = broken.outcome;
       causes.set(broken.run, Promise.resolve(broken.outcome.failure));
@@ -543,8 +536,8 @@ export class WorkerPool {
       outcomes: counted,
       rawOutcomes,
       started: program.started,
-      review: () => (review ??= this.review(program, `[${rawOutcomes.join()}]`)),
-      races: () => (races ??= this.findRaces(program, `[${rawOutcomes.join()}]`)),
+      review: () => (review ??= this.review(program, rawOutcomes)),
+      races: () => (races ??= this.findRaces(program, rawOutcomes)),
       withCause,
       createWorker: () => this.createWorker(),
       wasm: program.wasm,
@@ -552,21 +545,20 @@ export class WorkerPool {
     };
   }
 
-  private async findBrokenRule(rawOutcomes: string[], turn: AbortSignal): Promise<BrokenRule | undefined> {
-    const answer = await this.grader(0).callJson<{ broken?: BrokenRule }>('exam', `[${rawOutcomes.join()}]`);
+  private async findBrokenRule(rawOutcomes: RawOutcomes, turn: AbortSignal): Promise<BrokenRule | null> {
+    const broken = await this.grader(0).call('exam', rawOutcomes);
     turn.throwIfAborted();
-    return answer.broken;
+    return broken;
   }
 
-  /** Searches for the cause of a failed run in worker 0. `outcome` is the JSON of the run's outcome. */
+  /** Searches for the cause of a failed run in worker 0. */
   private async findCause(
     program: LoadedProgram,
     run: number,
-    outcome: string,
+    outcome: Json<Outcome>,
     isOutdated: () => boolean,
   ): Promise<ExplainedFailure | undefined> {
-    type Analyzed = Failure & { needsReference?: true };
-    const failure = await this.analyzeRun<Analyzed>(program, isOutdated, 'cause', run, outcome);
+    const failure = await this.analyzeRun(program, isOutdated, 'cause', run, outcome);
     if (!failure?.needsReference || isOutdated()) return failure;
 
     // Running a failing service on the reference Raft shows which of the two to check first. That takes another build,
@@ -575,20 +567,28 @@ export class WorkerPool {
       const { files, lab = '' } = program.options;
       // Not every service builds on the reference Raft.
       const onReference = await this.builder.build(files!, lab, 'reference').catch(() => undefined);
-      const args = [run, outcome, JSON.stringify(failure), onReference?.wasm];
-      return (await this.analyzeRun<Failure>(program, isOutdated, 'compare', ...args)) ?? failure;
+      const compared = this.analyzeRun(
+        program,
+        isOutdated,
+        'compare',
+        run,
+        outcome,
+        failure,
+        onReference?.wasm,
+      );
+      return (await compared) ?? failure;
     };
     return { ...failure, compared: compare().catch(() => failure) };
   }
 
   /** Calls the grader's function `name` in worker 0, with the program loaded. */
-  private async analyzeRun<T>(
+  private async analyzeRun<Name extends 'cause' | 'compare'>(
     program: LoadedProgram,
     isOutdated: () => boolean,
-    name: string,
-    ...args: unknown[]
-  ): Promise<T | undefined> {
-    const search = (): Promise<T> => this.grader(0).callJson<T>(name, ...args);
+    name: Name,
+    ...args: GraderArguments[Name]
+  ): Promise<GraderResults[Name] | undefined> {
+    const search = (): Promise<GraderResults[Name]> => this.grader(0).call(name, ...args);
     if (this.graders[0]?.options === program.options) return search();
 
     // The worker has loaded another program, for example because an older grading resumed in the background. The
@@ -604,17 +604,17 @@ export class WorkerPool {
 
   /**
    * Queues the search for the causes of all failures in a grading. The searches run in order, because each result is
-   * compared with the earlier results. `outcomes` is the JSON array of the runs' outcomes.
+   * compared with the earlier results.
    */
   private review(
     { options, wasm, hash, module }: LoadedProgram,
-    outcomes: string,
+    outcomes: RawOutcomes,
   ): Promise<Review | undefined> {
     const work = async (): Promise<Review | undefined> => {
       this.reviewWorker ??= this.createWorker();
       const worker = this.reviewWorker;
       await worker.open(options, wasm, { hash, module });
-      return worker.callJson<Review>('review', outcomes, options.lang);
+      return worker.call('review', outcomes, options.lang);
     };
 
     const review = this.reviewQueue.then(work).catch(() => undefined);
@@ -624,20 +624,24 @@ export class WorkerPool {
 
   private async findRaces(
     { options, wasm, hash, module }: LoadedProgram,
-    outcomes: string,
+    outcomes: RawOutcomes,
   ): Promise<RaceCheck> {
-    if (this.running || options.scenario || !options.files) return { races: [] };
+    if (this.running || options.scenario || !options.files) return { races: [], problems: [] };
 
     this.raceWorker ??= this.createWorker();
     const worker = this.raceWorker;
     this.findingRaces = true;
     try {
       await worker.open(options, wasm, { hash, module });
-      return await worker.callJson<RaceCheck>('races', outcomes);
+      return await worker.call('races', outcomes);
     } catch (e) {
-      if (e instanceof CancelledError) return { races: [] };
+      if (e instanceof CancelledError) return { races: [], problems: [] };
       this.terminateRaceWorker();
-      return { races: [], unchecked: { en: codeMessages('en').racesOff, zh: codeMessages('zh').racesOff } };
+      return {
+        races: [],
+        problems: [],
+        unchecked: { en: codeMessages('en').racesOff, zh: codeMessages('zh').racesOff },
+      };
     } finally {
       this.findingRaces = false;
     }

@@ -87,7 +87,7 @@ test('the run of the previous edit doesn’t play if it appears while the tests 
     const start: { release?: () => void } = {};
     Worker.prototype.postMessage = function (request) {
       const send = (): void => postMessage.call(this, request);
-      if (request.name === 'stage' && request.args[0].includes('"op":"play"')) start.release = send;
+      if (request.name === 'livePlay') start.release = send;
       else if (request.name !== 'run') send();
     };
     return start;

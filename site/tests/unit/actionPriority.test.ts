@@ -12,15 +12,16 @@ test('neither drawing nor preparing for the next action interrupts an action', a
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const log: string[] = [];
   const worker = {
-    callJson: async () => log.push('follow') > 0,
-    async callObject(_: string, call: string) {
-      const { op, line, until = 5 } = JSON.parse(call) as { op: string; line?: string; until?: number };
+    async call(name: string, argument: unknown) {
+      const op = name.replace('live', '').toLowerCase();
       log.push(op);
+      if (op === 'follow') return true;
+
       await setImmediate();
       // Imitate the player, which requests a 'follow' while the action is still in progress.
       if (op === 'play') void engine.prepareForActionAt(6);
-      const footage = JSON.stringify({ now: until, servers: 3, clients: 0 });
-      return { footage, decoded: '{}', records: new Uint8Array(0), line };
+      const update = JSON.stringify({ now: op === 'advance' ? argument : 5, servers: 3, clients: 0 });
+      return { update, decoded: '{}', records: new Uint8Array(0), line: op === 'act' ? argument : '' };
     },
   };
 

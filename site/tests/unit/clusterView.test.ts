@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
+import type { ToyState } from '../../src/base/go.d.ts';
 import './svelte.ts';
 import type { Component } from 'svelte';
 import { render } from 'svelte/server';
@@ -29,17 +30,6 @@ const { default: ServerIcon } = (await import('../../src/player/ServerIcon.svelt
   default: Component;
 };
 const { default: StageLog } = (await import('../../src/player/StageLog.svelte')) as { default: Component };
-
-/** A server's real state, as printed by `replay -states`. It mirrors the Go type toys.State. */
-interface State {
-  term: number;
-  leads: boolean;
-  commit: number;
-  first: number;
-  log: number[] | null;
-  store: Record<string, string> | null;
-  note: string;
-}
 
 /** A server's state as it appears in the rendered icon. */
 interface Shown {
@@ -84,7 +74,7 @@ function renderServer(node: NodeState): Shown {
  * Returns all correct ways to draw a server with the real state `s`, which is null if the server is down. Several
  * drawings can be correct, because the text below the server may show any entry of the server's key/value store.
  */
-function acceptableViews(s: State | null, log: Shown['log']): Shown[] {
+function acceptableViews(s: ToyState | null, log: Shown['log']): Shown[] {
   // A crashed server reports no state, but still has a log on disk, so accept the log that was drawn.
   if (!s) return [{ up: false, leads: false, term: 0, log, says: '' }];
 
@@ -131,7 +121,7 @@ for (const { name, lesson, task } of TASKS) {
       encoding: 'utf8',
     });
     for (const [k, line] of states.trim().split('\n').entries()) {
-      for (const [i, s] of (JSON.parse(line) as (State | null)[]).entries()) {
+      for (const [i, s] of (JSON.parse(line) as (ToyState | null)[]).entries()) {
         const found = renderServer(moments[k]!.nodes[i]!);
         const want = acceptableViews(s, found.log);
         const same = want.find((w) => w.says === found.says) ?? want[0];

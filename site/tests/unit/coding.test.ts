@@ -56,8 +56,7 @@ describe('the grader in the page', () => {
 
   it("the lab's checks warn", () => {
     const found = (files: Record<string, string>) =>
-      (JSON.parse(grader.api.vet(JSON.stringify(files))) as { findings: { check: string; file: string }[] })
-        .findings;
+      JSON.parse(grader.api.vet(JSON.stringify(files))) as { check: string; file: string }[];
     assert.deepEqual(found(correct), []);
     const { files } = withPlantedBug(correct, 'lock-held-during-call');
     assert.ok(
@@ -109,10 +108,7 @@ func init() {
   });
 
   it('gofmt formats, and says where it cannot', () => {
-    assert.equal(
-      (JSON.parse(grader.api.format('package  x\nvar  a=1')) as { text: string }).text,
-      'package x\n\nvar a = 1\n',
-    );
+    assert.equal(JSON.parse(grader.api.format('package  x\nvar  a=1')), 'package x\n\nvar a = 1\n');
     assert.equal(parseError(grader.api.format('package x\n\nfunc {')).problems![0]!.line, 3);
   });
 

@@ -5,10 +5,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import type { ClusterFunctions as Raw } from '../../src/base/go.d.ts';
 import { ActionError, type ClusterUpdate } from '../../src/cluster/api.ts';
 import { loadEngine } from '../../src/cluster/nodeLoader.ts';
 import { type ActionTarget, LiveSession } from '../../src/cluster/session.ts';
-import type { WasmCluster as Raw } from '../../src/cluster/worker.ts';
 import { RecordDecoder, type TraceRecord } from '../../src/player/trace.ts';
 import { REPLAY } from '../tools.ts';
 
@@ -44,7 +44,7 @@ export class Engine implements ActionTarget {
 
   async act(line: string): Promise<void> {
     const r = this.raw.act(line);
-    if ('error' in r) throw new ActionError(r.error, r.refusal);
+    if (typeof r === 'object') throw new ActionError(r.error, r.refusal);
     this.publishRecords(this.now);
   }
 

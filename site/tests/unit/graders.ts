@@ -9,8 +9,8 @@ import { runInThisContext } from 'node:vm';
 import { engine } from '../../../internal/sandbox/host/engine_js.mjs';
 import { Toolchain } from '../../../wasm/toolchain/toolchain.mjs';
 import type {
-  BuildCommand,
   ErrorResponse,
+  GraderFunctions,
   GradingOptions,
   Manifest,
   Outcome,
@@ -22,21 +22,14 @@ import { root } from './engine.ts';
 
 const folder = `${root}site/public/toolchain/`;
 
-/** The functions that grader/web exports. Structured arguments and results are mostly JSON strings. */
-interface Api {
-  lab(name?: string): string;
-  library(manifest: string, exported: Uint8Array): string;
-  check(files: string, lab?: string, raft?: string): string;
-  vet(files: string, lab?: string, raft?: string): string;
-  format(text: string): string;
-  plan(files: string, lab?: string, raft?: string): { commands: BuildCommand[] } | string;
-  explain(output: string): string;
-  open(options: string, wasm: Uint8Array): string;
-  run(i: number): { outcome: string; trace?: Uint8Array } | string;
-  result(outcomes: string): string;
-  blame(question: string): string;
-  stage(call: string): object | string;
-}
+type AsText<List> = { [I in keyof List]?: List[I] extends string ? string : List[I] };
+
+/** The functions of grader/web, for a test that may pass any text, leave out arguments, and get an error as text. */
+type Api = {
+  [Name in keyof GraderFunctions]: (
+    ...args: AsText<Parameters<GraderFunctions[Name]>>
+  ) => ReturnType<GraderFunctions[Name]> | string;
+};
 
 /** Starts the WebAssembly grader without loading the Go compiler, and returns the grader's functions. */
 export async function loadGraderApi(): Promise<Api> {

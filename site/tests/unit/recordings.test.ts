@@ -10,8 +10,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { GradingOptions } from '../../src/grader/api.ts';
-import type { GraderWorker } from '../../src/grader/grader.ts';
+import { encodeArguments, type GradingOptions, parseResponse } from '../../src/grader/api.ts';
+import type { GraderWorker, PlainFunction } from '../../src/grader/grader.ts';
 import { decodeRecording, encodeRecording, type Recording } from '../../src/livecluster/recording.ts';
 import { EXERCISE_LAB } from '../../src/steps/exercises.ts';
 import { solvedFolder } from '../../src/steps/folder.ts';
@@ -32,8 +32,8 @@ async function record(grader: NodeGrader, name: string, files: Record<string, st
   const { api, manifest } = grader;
   const worker = {
     open: async (options: GradingOptions, wasm: Uint8Array) => api.open(JSON.stringify(options), wasm),
-    callJson: async (_: 'stage', call: string) => JSON.parse(api.stage(call) as string),
-    callObject: async (_: 'stage', call: string) => api.stage(call),
+    call: async (name: PlainFunction, ...args: unknown[]) =>
+      parseResponse(Reflect.apply(api[name], undefined, encodeArguments(args))),
   };
 
   const controller = new ClusterController(worker as unknown as GraderWorker, 'en');

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as nextTask } from 'node:timers/promises';
+import type { Json, Outcome } from '../../src/grader/api.ts';
 import { CancelledError } from '../../src/grader/workerClient.ts';
 import { JobQueue, type Urgency } from '../../src/workbench/jobQueue.ts';
 import { executeRuns, type RunPlan, type StartedRuns } from '../../src/workbench/runs.ts';
@@ -82,7 +83,7 @@ function fakePlan(names: string, maxWorkers: number, started: StartedRuns = new 
           executed.push(names[i]!);
           // The workers have different speeds, so the runs end out of order.
           for (let k = 0; k <= n; k++) await nextTask();
-          return { outcome: names[i]!.toUpperCase() };
+          return { outcome: names[i]!.toUpperCase() as Json<Outcome> };
         },
         // The outcome of the test "!" makes all later tests unnecessary.
         pending: async (finished) => {

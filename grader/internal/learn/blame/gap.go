@@ -16,19 +16,19 @@ import (
 
 // A Step describes one exercise.
 type Step struct {
-	Number int // starting at 1
-	Name   string
-	File   string
-	Given  string // the contents of the gap before the learner edits it
+	Number int    `json:"number"` // starting at 1
+	Name   string `json:"name"`
+	File   string `json:"file"`
+	Given  string `json:"given"` // the contents of the gap before the learner edits it
 
 	// SameFunction is the number of an earlier exercise whose gap is further down in the same function, or 0.
-	SameFunction int
+	SameFunction int `json:"sameFunction"`
 }
 
 // A Folder is a learner's code.
 type Folder struct {
-	Files map[string]string // contents by path
-	Steps []Step            // all exercises in order, including the ones that the learner has not reached
+	Files map[string]string `json:"files"` // contents by path
+	Steps []Step            `json:"steps"` // all exercises in order, including the ones that the learner has not reached
 }
 
 // Span returns the byte offsets of an exercise's gap in its file, or zeros if the learner removed a marker.

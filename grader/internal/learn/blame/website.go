@@ -19,9 +19,10 @@ import (
 // again when the cause of the failure is known.
 type Question struct {
 	Folder
-	UpTo      int                  // the number of exercises that were checked
-	Failed    []*grader.TestResult // one result for each failed run
-	Explained *grader.Failure      // the first cluster test's failure with its cause; nil in the first question
+	UpTo   int                  `json:"upTo"`   // the number of exercises that were checked
+	Failed []*grader.TestResult `json:"failed"` // one result for each failed run
+	// Explained is the first cluster test's failure with its cause. It is nil in the first question.
+	Explained *grader.Failure `json:"explained,omitempty"`
 }
 
 // An Answer identifies the exercise to fix, and the source lines that the editor should highlight.

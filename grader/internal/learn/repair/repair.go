@@ -40,7 +40,7 @@ type Task struct {
 	File string `json:"file"` // the path of the learner's file in the program
 	Test string `json:"test"` // the case's own test, as PART/TEST
 	// Needs describes the state that the hidden code needs from the learner's function. It may be empty.
-	Needs i18n.Text `json:"needs"`
+	Needs i18n.Text `json:"needs,omitzero"`
 }
 
 // Judge decides whether p, which must be loaded with [ExamLab], is repaired. res must be p's result in the whole Raft

@@ -1,5 +1,5 @@
-// Sitedata prints the program for "go run ." as JSON, for the website's downloads. site/src/storage/realCluster.ts
-// declares the matching TypeScript type.
+// Sitedata prints the program for "go run ." as JSON, for the website's downloads. In site/src/base/go.d.ts, its type
+// is RealCluster.
 //
 //	go run ./grader/internal/learn/realcluster/sitedata
 package main
@@ -13,6 +13,18 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/labs"
 )
+
+type siteData struct {
+	Module     string                        `json:"module"`
+	Program    map[string]string             `json:"program"`
+	MarkerFile string                        `json:"markerFile"`
+	StoreFile  string                        `json:"storeFile"`
+	Readmes    map[string]realcluster.Readme `json:"readmes"`
+	Stubs      map[string]string             `json:"stubs"` // the skeleton's files that the program replaces
+
+	StubHashes     map[string][]uint32 `json:"stubHashes"`
+	OutdatedHashes map[string][]uint32 `json:"outdatedHashes"`
+}
 
 func main() {
 	skeleton, err := labs.Skeleton(labs.Raft())
@@ -28,15 +40,15 @@ func main() {
 		stubs[name] = string(code)
 	}
 
-	err = json.NewEncoder(os.Stdout).Encode(map[string]any{
-		"module":         realcluster.Module,
-		"program":        realcluster.Program(),
-		"markerFile":     realcluster.MarkerFile,
-		"storeFile":      realcluster.StoreFile,
-		"readmes":        realcluster.Readmes(),
-		"stubs":          stubs,
-		"stubHashes":     realcluster.StubHashes,
-		"outdatedHashes": realcluster.OutdatedHashes,
+	err = json.NewEncoder(os.Stdout).Encode(siteData{
+		Module:         realcluster.Module,
+		Program:        realcluster.Program(),
+		MarkerFile:     realcluster.MarkerFile,
+		StoreFile:      realcluster.StoreFile,
+		Readmes:        realcluster.Readmes(),
+		Stubs:          stubs,
+		StubHashes:     realcluster.StubHashes,
+		OutdatedHashes: realcluster.OutdatedHashes,
 	})
 	if err != nil {
 		log.Fatal(err)

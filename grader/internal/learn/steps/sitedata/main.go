@@ -1,5 +1,4 @@
-// Sitedata prints the exercises as JSON for the website. site/src/steps/exercises.ts declares the matching TypeScript
-// types.
+// Sitedata prints the exercises as JSON for the website. In site/src/base/go.d.ts, its type is ExerciseSet.
 //
 //	go run ./grader/internal/learn/steps/sitedata [-lang zh] [-solutions=false]
 package main
