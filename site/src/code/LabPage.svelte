@@ -15,7 +15,7 @@
   import { announce } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import { readSetting, writeSetting } from '../base/settings.ts';
-  import type { Edit, Files, Lab, Opening, Problem } from '../grader/api.ts';
+  import type { CodeErrors, Edit, Files, Lab, Opening } from '../grader/api.ts';
   import { backupMessages } from '../progress/backupMessages.ts';
   import { isBackupFile, openBackup } from '../progress/openBackup.ts';
   import { saveBackup } from '../progress/saveBackup.ts';
@@ -411,7 +411,7 @@
     const { parts: _, run: __, scenario: ___, ...selection } = testSelection();
     const { subject } = workbench;
     if (!(await grading.hunt(workerPool!, selection, subject))) notice = { text: m.cancelled };
-    if (grading.error?.problems.length) checker.setProblems(grading.error.problems);
+    if (grading.error?.problems.length) checker.setProblems(grading.error);
 
     const found = grading.huntResult?.found;
     if (!found) return workbench.showResult();
@@ -518,7 +518,7 @@
   }
 
   /** Returns the grader's problems with a folder that an import would produce. */
-  async function checkImport(files: Files): Promise<Problem[]> {
+  async function checkImport(files: Files): Promise<CodeErrors> {
     const name = availableLabs(files, packages).includes(chosenLab) ? chosenLab : 'raft';
     const usesReference = chosenRaft === 'reference' && name !== 'raft' && packages[name]!.includes('raft');
     return (await downloads.loaded).check(files, name, usesReference ? 'reference' : '');
@@ -801,7 +801,9 @@
   {/if}
   <span class="aside problems">
     {#if checker.lastValidSource || checker.problems.length > 0}
-      {checker.problems.length > 0 ? m.problems(checker.problems.length) : m.noProblems}
+      {checker.problems.length > 0
+        ? m.problems(checker.problems.length + checker.moreProblems)
+        : m.noProblems}
     {/if}
   </span>
   <Versions

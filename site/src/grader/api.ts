@@ -1,7 +1,7 @@
 // The types of the calls to the grader and the Go compiler, which both run in web workers. `make golden` generates the
 // data types and the table of functions from Go, and this file re-exports them.
 
-import type { ErrorResponse, GraderFunctions, GradingOptions, Json } from '../base/go.d.ts';
+import type { BuildError, ErrorResponse, GraderFunctions, GradingOptions, Json } from '../base/go.d.ts';
 import { fromJson, toJson } from './json.ts';
 
 export type * from '../base/go.d.ts';
@@ -14,6 +14,9 @@ export interface CompiledProgram {
   wasm: Uint8Array;
   options: GradingOptions;
 }
+
+/** The errors in the learner's code. The grader lists only the first ones, and `more` counts the others. */
+export type CodeErrors = Pick<BuildError, 'problems' | 'more'>;
 
 type Parsed<T> = T extends Json<infer Value> ? Value : T;
 type ParsedOrText<List> = { [I in keyof List]: Parsed<List[I]> | List[I] };
@@ -35,6 +38,11 @@ export class GraderError extends Error {
   constructor(response: ErrorResponse) {
     super(response.error);
     this.response = response;
+  }
+
+  /** The errors in the learner's code. The list is empty if the failure has another reason. */
+  get codeErrors(): CodeErrors {
+    return { problems: this.response.problems ?? [], more: this.response.more };
   }
 }
 

@@ -188,6 +188,7 @@
   <Problems
     lang={host.lang}
     problems={checker.problems}
+    more={checker.moreProblems}
     findings={checker.findings}
     fixes={host.applyEdits ? checker.fixes : []}
     {origin}

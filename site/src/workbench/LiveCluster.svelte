@@ -122,7 +122,7 @@
       if (e instanceof LoadError) return downloads.fail(e);
 
       compiledSource = source;
-      if (e instanceof GraderError && e.response.problems) checker.setProblems(e.response.problems);
+      if (e instanceof GraderError && e.response.problems) checker.setProblems(e.codeErrors);
       else controller!.error = e instanceof Error ? e.message : String(e);
     } finally {
       compiling = false;

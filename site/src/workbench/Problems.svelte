@@ -4,11 +4,14 @@
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Fix, Problem } from '../grader/api.ts';
   import { fixesOf } from './editor.ts';
+  import { codeMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
     /** The errors that prevent grading, such as type errors. */
     problems: readonly Problem[];
+    /** The number of further errors, which are not listed. */
+    more: number;
     /** The warnings of `grade vet`. */
     findings: readonly Finding[];
     /** The quick fixes. Each fix is shown next to the error that has the same file, line and column. */
@@ -24,7 +27,7 @@
     /** The test result. It is less urgent than an error and more urgent than a warning, so it goes between them. */
     children: Snippet;
   }
-  let { lang, problems, findings, fixes, origin, nameOf, onfix, ongo, children }: Props = $props();
+  let { lang, problems, more, findings, fixes, origin, nameOf, onfix, ongo, children }: Props = $props();
 
   /** A line such as `time.Sleep(time.Second)` can have the same error twice, and the list shows no columns. */
   const distinct = $derived(new Map(problems.map((p) => [`${p.file}:${p.line} ${p.reason.en}`, p])));
@@ -50,6 +53,9 @@
         {/each}
       </li>
     {/each}
+    {#if more > 0}
+      <li>{codeMessages(lang).moreProblems(more)}</li>
+    {/if}
   </ul>
 {/if}
 {@render children()}

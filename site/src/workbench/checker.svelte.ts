@@ -2,7 +2,7 @@
 // checker. If there are no errors and the pause continues, the Checker runs the grader's static analysis (`grade vet`)
 // and reports the pause, which the page can use to compile the code.
 
-import type { Files, Finding, Fix, Problem } from '../grader/api.ts';
+import type { CodeErrors, Files, Finding, Fix, Problem } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import type { WorkerPool } from './workerPool.ts';
 
@@ -25,6 +25,8 @@ export interface SourceSnapshot {
 export class Checker {
   /** The current errors, from the type checker or the compiler. */
   problems = $state.raw<Problem[]>([]);
+  /** The number of further errors, which the grader has left out of `problems`. */
+  moreProblems = $state(0);
   /** Quick fixes for some of the problems, such as adding a missing import. */
   fixes = $state.raw<Fix[]>([]);
   /** The warnings of `grade vet`. The list is empty while the code has errors. */
@@ -71,7 +73,8 @@ export class Checker {
   }
 
   /** Replaces the list of errors. Callers use this to show the compiler's errors. */
-  setProblems(problems: Problem[]): void {
+  setProblems({ problems, more = 0 }: CodeErrors): void {
+    this.moreProblems = more;
     this.problems = problems;
     if (problems.length) this.findings = [];
     this.onChange();
@@ -91,13 +94,14 @@ export class Checker {
         this.stale = false;
         const source = this.source();
         const { files, lab, raft } = source;
-        const problems = await this.workerPool.check(files, lab, raft);
+        const errors = await this.workerPool.check(files, lab, raft);
+        const { problems } = errors;
         const fixes = problems.length ? await this.workerPool.fixes(files) : [];
         if (this.stale) continue;
 
         this.fixes = fixes;
         if (problems.length === 0) this.lastValidSource = source;
-        this.setProblems(problems);
+        this.setProblems(errors);
 
         clearTimeout(this.vetTimer);
         if (problems.length === 0) this.vetTimer = setTimeout(() => void this.vet(), VET_DELAY_MS);

@@ -4,10 +4,10 @@
 
 import { LoadError } from '../base/fetchFile.ts';
 import {
+  type CodeErrors,
   GraderError,
   type Lab,
   type Outcome,
-  type Problem,
   type RaceCheck,
   type Result,
   type Run,
@@ -26,9 +26,8 @@ import type {
 } from './workerPool.ts';
 
 /** The reason why a grading ended without a verdict, such as a compile error. */
-export interface GradingError {
+export interface GradingError extends CodeErrors {
   title: string;
-  problems: Problem[];
   /** The error message, or '' if `title` and `problems` already describe the error. */
   text: string;
   exception?: unknown;
@@ -228,6 +227,6 @@ export class Grading {
     else if (kind === 'unsupported') title = m.notGraded;
     else if (cause === 'build') title = m.doesNotCompile;
     else if (cause === 'usage') title = m.nothing;
-    return { title: title, problems: problems ?? [], text: problems ? '' : error };
+    return { title, ...e.codeErrors, text: problems ? '' : error };
   }
 }

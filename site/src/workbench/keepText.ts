@@ -1,6 +1,6 @@
 // Decides what a page with an editor does with imported files that aren't text, which it can neither edit nor store.
 import { withoutByteOrderMark } from '../base/decodeText.ts';
-import type { Files, Problem } from '../grader/api.ts';
+import type { CodeErrors, Files, Problem } from '../grader/api.ts';
 import { filterFiles } from '../storage/files.ts';
 import { isText } from './fileContents.ts';
 
@@ -20,11 +20,11 @@ export class NotTextError extends Error {
  */
 export async function keepText(
   imported: Files,
-  check: () => Promise<Problem[]>,
+  check: () => Promise<CodeErrors>,
 ): Promise<{ files: Files; leftOut: string[] }> {
   const leftOut = Object.keys(imported).filter((path) => !isText(imported[path]!));
   if (leftOut.length > 0) {
-    const problems = (await check()).filter(({ file = '' }) => leftOut.includes(file));
+    const problems = (await check()).problems.filter(({ file = '' }) => leftOut.includes(file));
     if (problems.length > 0) throw new NotTextError(problems);
   }
 

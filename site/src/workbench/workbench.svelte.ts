@@ -280,7 +280,7 @@ export class Workbench {
       downloads.compilerReady = true;
       downloads.error = '';
     }
-    if (grading.error?.problems.length) this.checker.setProblems(grading.error.problems);
+    if (grading.error?.problems.length) this.checker.setProblems(grading.error);
     // A page shows a verdict itself, because it may have to explain the verdict first, or prefer the cluster.
     if (!grading.verdict) this.showResult();
     return completed;
@@ -320,8 +320,8 @@ export class Workbench {
       // Prefer the type checker's error. If a brace is missing, the type checker points to the right place, whereas
       // gofmt reports an error in a later function.
       const { files, lab, raft } = host.source();
-      const problems = await workerPool.check(files, lab, raft).catch(() => []);
-      const problem = problems.find((p) => p.file === activeFile && p.line) ?? syntaxError;
+      const errors = await workerPool.check(files, lab, raft).catch(() => undefined);
+      const problem = errors?.problems.find((p) => p.file === activeFile && p.line) ?? syntaxError;
       editor.goToLine(problem.line ?? 1);
       host.showError(`${this.shownName(activeFile)}:${problem.line}: ${problem.reason[host.lang]}`);
     }

@@ -19,6 +19,7 @@ import {
   type BlameQuestion,
   type BriefQuestion,
   type BrokenRule,
+  type CodeErrors,
   type CompiledProgram,
   type Counterexample,
   type EditorResponses,
@@ -35,7 +36,6 @@ import {
   type Json,
   type Lab,
   type Outcome,
-  type Problem,
   type RaceCheck,
   type Result,
   type Review,
@@ -213,12 +213,12 @@ export class WorkerPool {
   }
 
   /** Type-checks the files without compiling them, and returns the errors. */
-  async check(files: Files, lab: string, raft: string): Promise<Problem[]> {
+  async check(files: Files, lab: string, raft: string): Promise<CodeErrors> {
     try {
       await this.editorWorker.call('check', files, lab, raft);
-      return [];
+      return { problems: [] };
     } catch (e) {
-      if (e instanceof GraderError && e.response.problems) return e.response.problems;
+      if (e instanceof GraderError && e.response.problems) return e.codeErrors;
       throw e;
     }
   }

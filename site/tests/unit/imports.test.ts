@@ -26,7 +26,7 @@ const check = (files: Files, lab = '', raft = ''): Partial<ErrorResponse> =>
 /** Imports a zip as a page with an editor does. */
 async function openInEditor(zip: Uint8Array, lab = '', raft = ''): ReturnType<typeof keepText> {
   const files = fromZip(zip);
-  return keepText(files, async () => check(files, lab, raft).problems ?? []);
+  return keepText(files, async () => ({ problems: check(files, lab, raft).problems ?? [] }));
 }
 
 // Archives that can't be unpacked
