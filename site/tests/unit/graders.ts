@@ -187,6 +187,7 @@ export function comparableResult(r: Result): unknown {
           events: undefined,
           state: undefined,
           cause: undefined,
+          also: undefined,
           activity: undefined,
           keyHistory: undefined,
           evidenceWithLines: undefined,
