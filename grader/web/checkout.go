@@ -5,6 +5,7 @@ package web
 // This file serves the page that tests a checkout of MIT's course.
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -120,6 +121,8 @@ type reportRequest struct {
 	Verbose bool              `json:"verbose"`
 	Hints   int               `json:"hints"`
 	Files   map[string]string `json:"files"` // the code from which the report quotes
+	// LastBegun is the field of that name in the result of contents().
+	LastBegun string `json:"lastBegun"`
 	// BuildError, if not nil, is reported instead of the result of analyze().
 	BuildError *errorResponse `json:"buildError,omitempty"`
 }
@@ -131,10 +134,15 @@ func (a *app) writeReport(r reportRequest) (string, error) {
 		return "", err
 	}
 
+	withFlags := func(command string) string { return command + a.labFlags(r.LastBegun) }
+	replay := func(t *grader.TestResult, seed uint64) string {
+		return withFlags("grade " + wording.RunArguments(t.Part+"/"+t.Name, seed))
+	}
+
 	var text strings.Builder
 	out := report.New(&text, report.Options{
 		Lang: r.Lang, Width: r.Width, Verbose: r.Verbose, Hints: r.Hints,
-		Color: true, WholeParts: true, Code: code, WithFlags: a.withFlags, Replay: a.replayCommand,
+		Color: true, WholeParts: true, Code: code, WithFlags: withFlags, Replay: replay,
 	})
 	switch e := r.BuildError; {
 	case e != nil:
@@ -147,15 +155,13 @@ func (a *app) writeReport(r reportRequest) (string, error) {
 	return text.String(), nil
 }
 
-// replayCommand returns the command that repeats a run of a test in a terminal.
-func (a *app) replayCommand(t *grader.TestResult, seed uint64) string {
-	return a.withFlags("grade " + wording.RunArguments(t.Part+"/"+t.Name, seed))
-}
-
-// withFlags completes a command that the report suggests, so that it works in the root of the checkout.
-func (a *app) withFlags(command string) string {
-	if lab := a.program.Lab().Name; lab != labs.Names[0] {
-		command += " --lab " + lab
+// labFlags returns the flags that a suggested command needs in the root of the checkout. There, a test's name selects
+// Raft, but a command without one, such as "grade race", selects the last lab that was begun.
+func (a *app) labFlags(lastBegun string) string {
+	flags := a.analyzed.Raft.Flag()
+	lab, raft := a.program.Lab().Name, labs.Names[0]
+	if lab != raft || cmp.Or(lastBegun, raft) != raft {
+		flags = " --lab " + lab + flags
 	}
-	return command + a.analyzed.Raft.Flag()
+	return flags
 }

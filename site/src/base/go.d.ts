@@ -299,7 +299,8 @@ export interface Explanation {
 }
 
 /** grader.Failure */
-export interface StoredFailure extends Violation, Facts, Explanation {}
+export interface StoredFailure extends Violation, Facts, Explanation {
+}
 
 /** grader/explain/view.Line */
 export interface OpeningLine {
@@ -1306,6 +1307,7 @@ export interface ReportRequest {
   verbose: boolean;
   hints: number;
   files: Record<string, string>;
+  lastBegun: string;
   buildError?: ErrorResponse;
 }
 
@@ -1394,12 +1396,7 @@ export interface GraderFunctions {
   result(outcomes: Json<(Outcome | null)[]>): Json<Result>;
   hunt(i: number, shrinking: (runs: number) => void): Json<HuntResult>;
   cause(i: number, outcome: Json<StoredOutcome>): Json<AnalyzedFailure>;
-  compare(
-    i: number,
-    outcome: Json<StoredOutcome>,
-    explained: Json<StoredFailure>,
-    wasm: Uint8Array | undefined,
-  ): Json<Failure>;
+  compare(i: number, outcome: Json<StoredOutcome>, explained: Json<StoredFailure>, wasm: Uint8Array | undefined): Json<Failure>;
   review(outcomes: Json<(Outcome | null)[]>, lang: string): Json<Review>;
   races(outcomes: Json<(Outcome | null)[]>): Json<RaceCheck>;
   log(r: Json<LogRequest>): Json<string>;
@@ -1410,11 +1407,7 @@ export interface GraderFunctions {
   exam(outcomes: Json<(Outcome | null)[]>): Json<BrokenRule | null>;
   brief(question: Json<BriefQuestion>): Json<ExamBrief>;
   contents(files: Json<Record<string, string>>): Json<CheckoutContents>;
-  analyze(
-    outcomes: Json<(Outcome | null)[]>,
-    milliseconds: number,
-    onReference: Uint8Array | undefined,
-  ): Json<Analysis>;
+  analyze(outcomes: Json<(Outcome | null)[]>, milliseconds: number, onReference: Uint8Array | undefined): Json<Analysis>;
   warn(): Json<RaceCheck>;
   report(r: Json<ReportRequest>): Json<string>;
   liveInterpret(answers: Json<Record<string, string>>): Json<Meaning[]>;
@@ -1430,15 +1423,7 @@ export interface GraderFunctions {
 }
 
 /** wasm/internal/session.Refusal */
-export type ClusterRefusal =
-  | 'badSetting'
-  | 'badText'
-  | 'clientBusy'
-  | 'messageGone'
-  | 'noSuchServer'
-  | 'runFull'
-  | 'slowHeartbeat'
-  | 'unsupported';
+export type ClusterRefusal = 'badSetting' | 'badText' | 'clientBusy' | 'messageGone' | 'noSuchServer' | 'runFull' | 'slowHeartbeat' | 'unsupported';
 
 /** The functions of wasm/cluster. */
 export interface ClusterFunctions {

@@ -370,8 +370,9 @@ export class CheckoutSession {
 
   private showReport(buildError?: ErrorResponse): void {
     const { lang, files } = this;
+    const lastBegun = this.contents?.lastBegun ?? '';
     const reporter = this.startReporter();
-    this.report = (options) => reporter.call('report', { ...options, lang, files, buildError });
+    this.report = (options) => reporter.call('report', { ...options, lang, files, lastBegun, buildError });
   }
 
   private setStatus(text: string): void {
