@@ -168,7 +168,7 @@ async function predict(path: string, id: string): Promise<Locator> {
   return task;
 }
 
-for (const [path, id] of cases(
+for (const [path, id] of cases<[path: string, id: string]>(
   [
     ['lessons/06-terms-and-elections/', 'two-candidates'],
     ['zh/lessons/14-membership/', 'two-majorities'],

@@ -29,6 +29,7 @@ import {
 import { gapExtension } from '../../src/steps/gapExtension.ts';
 import { decodeFolderLink, encodeFolderLink } from '../../src/steps/link.ts';
 import { loadExercises } from '../../src/steps/load.ts';
+import type { LogSource } from '../../src/workbench/runLog.ts';
 import { root } from './engine.ts';
 import { loadGraderApi } from './graders.ts';
 
@@ -78,11 +79,22 @@ test('a link with too much code is neither made nor opened', async () => {
   }
 });
 
+// A verdict reads its run and its log only when the learner asks for them.
+const unusedRun = {} as Blame['run'];
+const unusedLog = {} as LogSource;
+
 test('a verdict names both exercises that share a function', () => {
   const failure = { message: { en: 'wrong', zh: '不对' } } as Failure;
   /** Renders a verdict that blames exercise number `open`. Returns the heading, and the linked exercise, if any. */
   function shown(lang: Lang, open: number, kind: Blame['kind'] = 'wrong'): (string | undefined)[] {
-    const blamed = { failure, cluster: undefined, exercise: steps[open - 1]!, kind, lines: [] };
+    const blamed = {
+      failure,
+      run: unusedRun,
+      cluster: undefined,
+      exercise: steps[open - 1]!,
+      kind,
+      lines: [],
+    };
     const props = {
       lang,
       blamed,
@@ -94,6 +106,7 @@ test('a verdict names both exercises that share a function', () => {
       stale: false,
       ongo() {},
       onwatch: undefined,
+      log: unusedLog,
       onsource() {},
       files: {},
     };
@@ -120,6 +133,7 @@ test('a verdict describes its test case, also if two exercises share the functio
       stale: false,
       ongo() {},
       onwatch: undefined,
+      log: unusedLog,
       onsource() {},
       files: {},
     };
@@ -220,6 +234,7 @@ test('a failed exam lists the exercise of the cause, and then the suspects for t
   const named = (upTo: number, more: Partial<Blame> = {}) =>
     findSuspects(exerciseSet, upTo, {
       failure,
+      run: unusedRun,
       cluster: undefined,
       kind: 'probable',
       lines: [],
