@@ -7,10 +7,11 @@ package web
 // as in the grade command, and alone decides whether such a file is an error.
 
 import (
-	"fmt"
 	"io/fs"
+	"path"
 	"strings"
-	"testing/fstest"
+
+	"golang.org/x/tools/txtar"
 )
 
 const (
@@ -18,31 +19,71 @@ const (
 	linkContents = "\x00link"  // stands for a symbolic link
 )
 
-// toFS returns a file system with the given contents by path.
+// toFS returns a file system with the given contents by path. It avoids fstest.MapFS, which would add to the download.
 func toFS(files map[string]string) (fs.FS, error) {
-	fsys := make(fstest.MapFS, len(files))
+	var archive txtar.Archive
+	links := make(map[string]bool)
 	for name, contents := range files {
-		if !fs.ValidPath(name) {
-			return nil, fmt.Errorf("the path %q is invalid", name)
-		}
-		fsys[name] = toFile(contents)
+		archive.Files = append(archive.Files, txtar.File{Name: name, Data: toBytes(contents)})
+		links[name] = contents == linkContents
 	}
-	return fsys, nil
+
+	fsys, err := txtar.FS(&archive)
+	if err != nil {
+		return nil, err
+	}
+	return &linkFS{fsys, links}, nil
 }
 
-func toFile(contents string) *fstest.MapFile {
-	if contents == linkContents {
-		// The build must see the link to refuse it, but nothing may follow it.
-		return &fstest.MapFile{Mode: fs.ModeSymlink, Data: []byte(".missing")}
-	}
-
+func toBytes(contents string) []byte {
 	characters, isBytes := strings.CutSuffix(contents, bytesSuffix)
 	if !isBytes {
-		return &fstest.MapFile{Data: []byte(contents)}
+		return []byte(contents)
 	}
 	var data []byte
 	for _, c := range characters {
 		data = append(data, byte(c))
 	}
-	return &fstest.MapFile{Data: data}
+	return data
 }
+
+// A linkFS presents some of its files as symbolic links without a target. The build must see a link to refuse it, but
+// nothing may follow it. linkFS implements [fs.ReadDirFS] and [fs.ReadLinkFS].
+type linkFS struct {
+	files  fs.FS
+	isLink map[string]bool
+}
+
+func (l *linkFS) Open(name string) (fs.File, error) {
+	if l.isLink[name] {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	}
+	return l.files.Open(name)
+}
+
+func (l *linkFS) ReadLink(name string) (string, error) {
+	return "", &fs.PathError{Op: "readlink", Path: name, Err: fs.ErrInvalid}
+}
+
+func (l *linkFS) Lstat(name string) (fs.FileInfo, error) {
+	info, err := fs.Stat(l.files, name)
+	if err == nil && l.isLink[name] {
+		info = &linkInfo{info}
+	}
+	return info, err
+}
+
+func (l *linkFS) ReadDir(dir string) ([]fs.DirEntry, error) {
+	entries, err := fs.ReadDir(l.files, dir)
+	for i, e := range entries {
+		if name := path.Join(dir, e.Name()); l.isLink[name] {
+			info, _ := l.Lstat(name) // can't fail, because the entry exists
+			entries[i] = fs.FileInfoToDirEntry(info)
+		}
+	}
+	return entries, err
+}
+
+type linkInfo struct{ fs.FileInfo }
+
+func (*linkInfo) Mode() fs.FileMode { return fs.ModeSymlink }
