@@ -13,7 +13,7 @@ export const ARCHIVE_LIMITS = {
   depth: 32,
 };
 
-/** archiveMessages.ts has a text for each code. */
+/** importMessages.ts has a text for each code. */
 export type ArchiveErrorCode =
   | 'not-a-zip'
   | 'not-a-tar'

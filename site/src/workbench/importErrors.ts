@@ -1,4 +1,4 @@
-// Words the errors of an import.
+// Turns the errors of an import into notices for the learner.
 import type { Lang } from '../base/lang.ts';
 import type { Problem } from '../grader/api.ts';
 import { ArchiveError } from './archiveRules.ts';
@@ -7,7 +7,7 @@ import { importMessages } from './importMessages.ts';
 import { NotTextError } from './keepText.ts';
 import { codeMessages } from './messages.ts';
 
-/** Words a problem as the terminal does. */
+/** Formats a problem as the terminal does. */
 function describeProblem({ file, line, reason, advice }: Problem, lang: Lang): string {
   const place = line ? `${file}:${line}: ` : `${file}: `;
   return place + reason[lang] + (advice ? `${lang === 'zh' ? '。' : '. '}${advice[lang]}` : '');

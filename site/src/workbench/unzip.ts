@@ -1,6 +1,6 @@
 // Reads a zip. fflate only inflates the files here. Its own reader verifies no checksum, hides links and passwords, and
 // garbles the names in a zip from macOS, so it would pass files to the grader that differ from the student's.
-import { inflateSync, strFromU8 } from 'fflate';
+import { inflateSync, strFromU8, strToU8 } from 'fflate';
 import { decodeText } from '../base/decodeText.ts';
 import type { Files } from '../grader/api.ts';
 import { ArchiveChecker, type ArchiveEntry, ArchiveError } from './archiveRules.ts';
@@ -89,7 +89,7 @@ class ZipReader {
     const isFromUnix = [3, 19].includes(u16(at + 4) >> 8);
     return {
       name: decodeName(this.bytes.subarray(at + 46, nameEnd)),
-      kind: isFromUnix ? kindOfMode(u16(at + 40)) : 'file',
+      kind: isFromUnix ? kindOfMode(u16(at + 40)) : kindOfAttributes(u16(at + 38)),
       isEncrypted: (u16(at + 8) & 1) !== 0,
       method: u16(at + 10),
       checksum: u32(at + 16),
@@ -117,19 +117,32 @@ class ZipReader {
   }
 }
 
+/** The Unix types of a pipe, two kinds of devices, a link and a socket. Go takes an unknown type for a regular file. */
+const SPECIAL_TYPES = [0o010000, 0o020000, 0o060000, 0o120000, 0o140000];
+
 function kindOfMode(unixMode: number): ArchiveEntry['kind'] {
   const type = unixMode & 0o170000;
   if (type === 0o040000) return 'folder';
-  return type === 0o100000 || type === 0 ? 'file' : 'link';
+  return SPECIAL_TYPES.includes(type) ? 'link' : 'file';
 }
+
+/** A folder's name needn't end with a slash if the folder has the MS-DOS attribute for it. */
+const kindOfAttributes = (dosAttributes: number): ArchiveEntry['kind'] =>
+  dosAttributes & 0x10 ? 'folder' : 'file';
 
 /**
  * Windows writes names in its local code page, without recording which. Such a name gets one character per byte, so it
  * looks garbled, but stays different from other names. A byte after a non-ASCII byte can be the second half of a
  * character, so a backslash there is no separator if a slash follows it.
+ *
+ * A short name in GBK can happen to be valid UTF-8. So each element of a path is decoded separately, which gives a
+ * folder the same name for all its files.
  */
 const decodeName = (name: Uint8Array): string =>
-  decodeText(name) ?? strFromU8(name, true).replace(/(?<=[\x81-\xff])\\(?=[\\/])/g, '_');
+  decodeText(name) ??
+  strFromU8(name, true)
+    .replace(/(?<=[\x81-\xff])\\(?=[\\/])/g, '_')
+    .replace(/[^\\/]+/g, (element) => decodeText(strToU8(element, true)) ?? element);
 
 const CRC_TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   let crc = byte;

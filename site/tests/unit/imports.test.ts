@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { zipSync } from 'fflate';
 import { readCheckout } from '../../src/checkout/read.ts';
 import type { ErrorResponse, Files, Text } from '../../src/grader/api.ts';
-import { ARCHIVE_LIMITS } from '../../src/workbench/archiveRules.ts';
+import { ARCHIVE_LIMITS, ArchiveError } from '../../src/workbench/archiveRules.ts';
 import { isText, toContents, toShownText } from '../../src/workbench/fileContents.ts';
-import { type FolderErrorCode, fromZip, toZip } from '../../src/workbench/folder.ts';
+import { FolderError, type FolderErrorCode, fromZip, toZip } from '../../src/workbench/folder.ts';
 import { describeImportError } from '../../src/workbench/importErrors.ts';
 import { keepText, NotTextError } from '../../src/workbench/keepText.ts';
 import { parseTxtar } from '../../src/workbench/txtar.ts';
@@ -329,5 +330,53 @@ test('names may have backslashes, and need not be marked as UTF-8', async () => 
     for (let at = zip.indexOf('PK\x01\x02'); at >= 0; at = zip.indexOf('PK\x01\x02', at + 1)) zip[at + 9] = 0;
     assert.deepEqual(fromZip(zip), files);
     assert.deepEqual(await openCheckout(zip), files);
+  }
+});
+
+test('a folder in GBK has one name, even if its bytes happen to be UTF-8', () => {
+  const members = ['XX/go.mod', 'XX/raft/raft.go', 'XX/YYYY.md'].map((name) => ({
+    name,
+    body: Buffer.from(''),
+  }));
+  // These are 选 and 报告. The names aren't part of a checksum.
+  const zip = zipOf(members)
+    .toString('latin1')
+    .replaceAll('XX/', '\xd1\xa1/')
+    .replaceAll('YYYY', '\xb1\xa8\xb8\xe6');
+  assert.deepEqual(Object.keys(fromZip(Buffer.from(zip, 'latin1'))), [
+    'go.mod',
+    'raft/raft.go',
+    '\xb1\xa8\xb8\xe6.md',
+  ]);
+});
+
+test('a folder may be marked only by its MS-DOS attribute', () => {
+  const zip = zipSync({ raft: [new Uint8Array(), { os: 0, attrs: 0x10 }], 'raft/raft.go': new Uint8Array() });
+  assert.deepEqual(fromZip(zip), { 'raft/raft.go': '' });
+});
+
+/** A zip with Zip64 records and the one file a.go, as "zip -X -fz" writes it. */
+const ZIP64 = Buffer.from(
+  'UEsDBC0AAAAAAEoRKl7FQjLJ//////////8EABQAYS5nbwEAEAAKAAAAAAAAAAoAAAAAAAAAcGFja2FnZSBhClBLAQIeAy0A' +
+    'AAAAAEoRKl7FQjLJCgAAAP////8EAAwAAAAAAAEAAACkgQAAAABhLmdvAQAIAAoAAAAAAAAAUEsGBiwAAAAAAAAAHgMtAAAA' +
+    'AAAAAAAAAQAAAAAAAAABAAAAAAAAAD4AAAAAAAAAQAAAAAAAAABQSwYHAAAAAH4AAAAAAAAAAQAAAFBLBQYAAAAAAQABAD4A' +
+    'AAD/////AAA=',
+  'base64',
+);
+
+test('a zip may have Zip64 records', () => {
+  assert.deepEqual(fromZip(ZIP64), { 'a.go': 'package a\n' });
+});
+
+test('a zip with any damaged byte is refused with a reason, or keeps its contents', () => {
+  for (let at = 0; at < ZIP64.length; at++) {
+    let files: Files;
+    try {
+      files = fromZip(change(Buffer.from(ZIP64), at, 0xff));
+    } catch (e) {
+      assert.ok(e instanceof ArchiveError || e instanceof FolderError, `byte ${at}: ${e}`);
+      continue;
+    }
+    assert.deepEqual(Object.values(files), ['package a\n'], `byte ${at}`);
   }
 });
