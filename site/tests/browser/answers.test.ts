@@ -141,6 +141,7 @@ test('a repair in the clinic shows a compile error, an endless loop and its succ
   await assertInView(page.locator('[data-verdict=failed] .quoted').last());
   assert.match(await page.innerText('[data-verdict=failed]'), /becomeFollower is stuck in a loop/);
   assert.doesNotMatch(await page.innerText('[data-verdict=failed]'), /deadlock/i);
+  assert.match(await page.innerText('.failure > h2'), /^Server \d is stuck in an endless loop\.$/);
   await assertLogHas(page, 'my print');
 
   await replaceAll(

@@ -16,6 +16,10 @@ import (
 func explainWithin(whole *grader.Failure, task Task) *grader.Failure {
 	f := quotingOnly(whole, func(name string) bool { return name == task.File })
 	f.Activity = nil
+	if c := f.Cause; c != nil && c.Rule == "endless-loop" {
+		// The test only sees goroutines that wait for a lock, but the learner's function may not use any lock.
+		f.Message = i18n.Sprintf("server %d is stuck in an endless loop", "服务器 %d 陷入了死循环", c.Server)
+	}
 
 	isHiddenPanic := whole.Property == string(check.NoPanic) && whole.Code != "" && f.Code == ""
 	if !isHiddenPanic {
