@@ -664,7 +664,9 @@
   ondrop={(e) => {
     e.preventDefault();
     dropping = false;
-    if (e.dataTransfer) void importFiles(e.dataTransfer.files).then(() => workbench.showResultPane());
+    // Text that the learner drags inside the editor arrives here too, and must not scroll the page.
+    const files = e.dataTransfer?.files;
+    if (files?.length) void importFiles(files).then(() => workbench.showResultPane());
   }}
 />
 

@@ -123,6 +123,10 @@ test('a lab shows a compile error and a wrong result, unless the learner types o
   assert.equal(await scrollTop(), top);
 
   await page.locator('.desk').evaluate((desk) => desk.scrollTo(0, 0));
+  const dataTransfer = await page.evaluateHandle(() => new DataTransfer());
+  await page.locator('body').dispatchEvent('drop', { dataTransfer });
+  assert.equal(await scrollTop(), 0, 'a drop without files has scrolled the page');
+
   const damaged = { name: 'raft.zip', mimeType: 'application/zip', buffer: Buffer.from('no zip') };
   await page.locator('input[type=file]').setInputFiles(damaged);
   await assertInView(page.locator('.notice.bad'));
