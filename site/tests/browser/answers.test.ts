@@ -10,11 +10,11 @@ import { diagnose } from './clinic.ts';
 import { PART_1, waitForCompiler } from './coding.ts';
 import { assertInView } from './inView.ts';
 import { openPageWith, waitForTaskEnd } from './lessons.ts';
+import { SMALL_PHONE } from './pages.ts';
 import { setPace } from './playground.ts';
 import { assertLogHas, exercisePage, FINAL_VERDICT, STEP_1 } from './steps.ts';
 import { openWarmSite } from './warm.ts';
 
-const SMALL_PHONE = { width: 390, height: 720 };
 const PRINT = 'println("my print")';
 
 let site: Site;
@@ -115,7 +115,8 @@ test('a lab shows a compile error and a wrong result, unless the learner types o
 
   await runButton().click();
   await page.locator('.cm-content').focus();
-  await page.keyboard.insertText('// more');
+  // A new line keeps the code compiling, and opens no list of completions.
+  await page.keyboard.press('Enter');
   await assertInView(page.locator('.cm-activeLine'));
   const top = await scrollTop();
   await page.locator('.verdict .edited').waitFor();
