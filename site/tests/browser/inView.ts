@@ -9,7 +9,8 @@ export async function assertInView(what: Locator): Promise<void> {
       new IntersectionObserver(([entry]) => done(entry!)).observe(e),
     );
     const { left, width, top, height } = seen.intersectionRect;
-    const hits = [0.1, 0.5, 0.9].map((y) => document.elementFromPoint(left + width / 2, top + y * height));
+    // The next line's letters may reach a pixel or two into the element, so stay clear of its edges.
+    const hits = [0.2, 0.5, 0.8].map((y) => document.elementFromPoint(left + width / 2, top + y * height));
     const others = hits.filter((hit) => hit && !e.contains(hit) && !hit.contains(e));
     return { share: seen.intersectionRatio, covers: others.map((hit) => hit!.outerHTML.slice(0, 80)) };
   });
