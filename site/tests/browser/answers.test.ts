@@ -59,8 +59,7 @@ async function makeCompileError(): Promise<void> {
   // Backspace removes the right text only if the cursor is still in its column.
   await page.locator('.cm-content').focus();
   for (const _ of 'oops()') await page.keyboard.press('Backspace');
-  await compileError().waitFor({ state: 'detached' });
-  assert.equal(await page.locator('.result .list:not(.findings) li').count(), 0);
+  await page.locator('.result .list:not(.findings) li').first().waitFor({ state: 'detached' });
 }
 
 async function replaceAll(code: string): Promise<void> {
@@ -71,6 +70,7 @@ async function replaceAll(code: string): Promise<void> {
 test('a step shows a compile error, a wrong result, a panic and a hint', async () => {
   ({ page, errors } = await site.open('steps/#candidate'));
   const steps = exercisePage(page);
+  await waitForCompiler(page);
   await makeCompileError();
 
   await steps.write(`${PRINT}\nrf.currentTerm++`);
