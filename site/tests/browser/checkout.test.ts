@@ -94,6 +94,7 @@ function assertSameReport(shown: string, dir: string, ...args: string[]): void {
         (line) => (verdict!.startsWith('PASSED') ? '' : line), // after a pass, only the command names the next part
       )
       .replace(/^ *Next( \(\w+\))?: /gm, '')
+      .replace(/^This test: \d+ simulated runs, no failure\.$/m, '') // only the command counts across gradings
       .match(/\S+/g)!
       .sort();
   assert.deepEqual(wordsOf(shown.replace(verdictLine, '')), wordsOf(report.slice(0, -closing.length)));
