@@ -70,7 +70,8 @@ async function replaceAll(code: string): Promise<void> {
 test('a step shows a compile error, a wrong result, a panic and a hint', async () => {
   ({ page, errors } = await site.open('steps/#candidate'));
   const steps = exercisePage(page);
-  await waitForCompiler(page);
+  await page.locator('.runbar > .btn.main:enabled').waitFor();
+  await steps.write(''); // puts the cursor into the gap
   await makeCompileError();
 
   await steps.write(`${PRINT}\nrf.currentTerm++`);
