@@ -8,8 +8,9 @@
 // At startup, the program calls the global JavaScript function raftlabReady with an object that contains its API.
 // Each function in it is an ordinary Go function, whose TypeScript signature `make golden` writes to
 // site/src/base/go.d.ts. An argument is a string, a number, a Uint8Array or a callback if its Go type is one of those,
-// and otherwise JSON text. A missing argument is the zero value. A result is JSON text, unless it is a jsObject, and
-// only a pointer may be null. No function throws: it returns the JSON of an errorResponse instead.
+// and otherwise JSON text. A missing or undefined argument is the zero value. A result is JSON text, unless it is a
+// jsObject. The TypeScript types allow null only for a pointer, so a function must return an empty slice instead of a
+// nil one. No function throws: it returns the JSON of an errorResponse instead.
 //
 // # Grading a folder
 //

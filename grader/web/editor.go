@@ -3,7 +3,8 @@
 package web
 
 // This file exposes the code editor's language features to JavaScript: completion, hover, go to definition, rename and
-// quick fixes. Package editor implements them.
+// quick fixes. Package editor does the work. The methods complete, hover, define, rename and fixes implement the
+// JavaScript functions of the same names.
 
 import (
 	"encoding/json"

@@ -13,7 +13,7 @@ import (
 
 // This file tells the website which exercise a learner should fix. An exercise is a gap in the source code that the
 // learner fills in. It has a unit test, called its "own check", and is also covered by tests that run a whole cluster.
-// site/src/grader/api.ts declares Question and Answer in TypeScript.
+// In site/src/base/go.d.ts, Question and Answer are BlameQuestion and BlameAnswer.
 
 // A Question asks which exercise caused some tests to fail. The website asks twice: right after the tests fail, and
 // again when the cause of the failure is known.

@@ -31,7 +31,7 @@ import (
 //go:embed choices.json studies/*.json logs/*.json
 var files embed.FS
 
-// A Study has all that a case shows about its run. site/src/clinic/cases.ts mirrors it.
+// A Study has all that a case shows about its run.
 type Study struct {
 	// Ending is the message of the failure.
 	Ending i18n.Text `json:"ending"`
