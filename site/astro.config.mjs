@@ -40,10 +40,10 @@ const [pageLoading] = buildSync({
 const groups = [
   {
     name: 'base',
-    test: /svelte\/src\/internal\/(client|disclose-version|init-operations)|src\/base\/(Announce|announce|clipboard|download|focusText|i18n|persist)\.|src\/lesson\/inlineMarkdown\.ts/,
+    test: /svelte\/src\/internal\/(client|disclose-version|init-operations)|src\/base\/(Announce|announce|clipboard|decodeText|download|focusText|i18n|persist|showAnswer)\.|src\/lesson\/inlineMarkdown\.ts/,
   },
   { name: 'settings', test: /src\/(base\/(lang|settings)|storage\/editTimes)\.ts$/ },
-  { name: 'stage', test: /src\/player\/(layout|stage|stageLayout|stageLog|trace)\.ts$/ },
+  { name: 'stage', test: /src\/(cluster\/isolation|player\/(layout|stage|stageLayout|stageLog|trace))\.ts$/ },
 ];
 
 export default defineConfig({
