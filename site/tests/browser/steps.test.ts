@@ -247,7 +247,8 @@ describe('a learner on a laptop', () => {
 
     await steps.write(all[3]!.solution);
     await steps.check();
-    assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 1, 'the others are our code');
+    const ticks = page.locator('.stops option', { hasText: '✓' });
+    assert.equal(await ticks.count(), 2, 'the learner typed steps 4 and 6, and the others are our code');
 
     await page.locator('.prompt.question button:focus').waitFor();
     assert.equal(await steps.act(), 'One vote in each term');
@@ -320,7 +321,7 @@ describe('a learner on a laptop', () => {
     await page.locator('.cm-gap', { hasText: 'STEP 8' }).waitFor();
     await steps.check();
     assert.equal(await verdict(), 'Step 8 isn’t written yet');
-    assert.equal(await ticks.count(), 1);
+    assert.equal(await ticks.count(), 2, 'the learner typed steps 4 and 7');
   });
 
   test('the next lesson opens only after the pass is recorded', async () => {
