@@ -40,10 +40,19 @@ const [pageLoading] = buildSync({
 const groups = [
   {
     name: 'base',
-    test: /svelte\/src\/internal\/(client|disclose-version|init-operations)|src\/base\/(Announce|announce|clipboard|decodeText|download|focusText|i18n|persist|showAnswer)\.|src\/lesson\/inlineMarkdown\.ts/,
+    test: /svelte\/src\/internal\/(client|disclose-version|init-operations)|src\/base\/(Announce|announce|clipboard|decodeText|download|fetchFile|focusText|i18n|persist|showAnswer)\.|src\/lesson\/(inlineMarkdown|savedChoices|shuffle)\.ts/,
   },
   { name: 'settings', test: /src\/(base\/(lang|settings)|storage\/editTimes)\.ts$/ },
-  { name: 'stage', test: /src\/(cluster\/isolation|player\/(layout|stage|stageLayout|stageLog|trace))\.ts$/ },
+  {
+    name: 'stage',
+    test: /src\/(cluster\/isolation|player\/(layout|settingMessages|stage|stageLayout|stageLog|trace))\.ts$/,
+  },
+  {
+    name: 'cluster',
+    test: /src\/(cluster\/(api|load|session)|interactive\/(defaultSettings|messages|suggestedAction))\.ts$/,
+  },
+  { name: 'progress', test: /src\/progress\/(progress|storedProgress\.svelte)\.ts$/ },
+  { name: 'story', test: /src\/lesson\/(mentions|stageMessages|storyPlayer\.svelte)\.ts$/ },
 ];
 
 export default defineConfig({

@@ -1,16 +1,10 @@
-// The texts about stored progress and backups, in English and Chinese.
+// The texts about backups, in English and Chinese.
 import type { Lang } from '../base/lang.ts';
 
 const en = {
   keptHere:
     'Your progress and code are stored only in this browser. Browsers may delete a website’s data: Safari does after seven days without a visit. A backup is one file with your progress and your code from the steps, exams, labs and clinic. It opens in any browser.',
   offer: 'Only this browser has your progress and code.',
-  notKept: {
-    refused:
-      'This browser blocks storage for this website, so your progress is lost when you leave. Under “Learn” you can save a backup.',
-    newer:
-      'Another tab has a newer version of this website, so this tab no longer saves your progress. Reload it to continue.',
-  },
   save: 'Save a backup',
   open: 'Open a backup',
   incomplete: 'The browser’s storage could not be read, so this backup may lack your work from other pages.',
@@ -43,10 +37,6 @@ const zh: typeof en = {
   keptHere:
     '你的进度和代码只保存在这个浏览器里。浏览器可能会删除网页存储的数据：Safari 在七天没有访问后就会删除。备份是一个文件，包含你的进度，以及你在分步练习、测验、实验和故障诊所里写的代码，可以在任何浏览器里打开。',
   offer: '你的进度和代码只保存在这个浏览器里。',
-  notKept: {
-    refused: '这个浏览器不允许本站保存数据，离开页面后进度就会丢失。可以在“学习”页保存备份。',
-    newer: '另一个标签页打开了本站的新版本，所以这个标签页不再保存进度。请重新加载页面。',
-  },
   save: '保存备份',
   open: '打开备份',
   incomplete: '无法读取浏览器的存储，所以这份备份可能缺少你在其他页面的进度和代码。',
