@@ -155,9 +155,10 @@ test('a verdict includes the cause that identified the exercise', () => {
   const cluster = { index: 7, test: 'steps/timer', failure };
   const check = { steps, upTo: 2, failed: [cluster], files };
 
-  assert.deepEqual(blame(check), { failure, cluster, kind: 'probable', lines: [] });
+  assert.deepEqual(blame(check), { failure, run: cluster, cluster, kind: 'probable', lines: [] });
   assert.deepEqual(blame({ ...check, explained }), {
     failure: explained,
+    run: cluster,
     cluster,
     kind: 'probable',
     lines,
