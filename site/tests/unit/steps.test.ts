@@ -158,7 +158,7 @@ test('a verdict includes the cause that identified the exercise', () => {
   assert.deepEqual(blame(check), { failure, run: cluster, cluster, kind: 'probable', lines: [] });
   assert.deepEqual(blame({ ...check, explained }), {
     failure: explained,
-    run: cluster,
+    run: { ...cluster, failure: explained },
     cluster,
     kind: 'probable',
     lines,
