@@ -210,7 +210,7 @@ func (t *Tree) addAdvice(p Problem) Problem {
 	return p
 }
 
-// missingFromKit matches the compiler's errors for a name, a field or a method that the framework lacks. Its group is
+// missingFromKit matches the compiler's errors for a name, a field or a method that the framework lacks. It captures
 // the package's name, such as "raftapi" in "unknown field Term in struct literal of type raftapi.ApplyMsg".
 var missingFromKit = regexp.MustCompile(
 	`(?:^undefined: |^unknown field .* of type |undefined \(type \*?)(?:"[^"]*/)?(labrpc|labgob|raftapi|tester)\d*"?\.`)

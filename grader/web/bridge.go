@@ -76,7 +76,7 @@ func setFromJS(param reflect.Value, arg js.Value) error {
 	default:
 		switch {
 		case arg.Type() == js.TypeNumber:
-			// The JSON decoder rejects a fraction, and a number that the parameter can't hold.
+			// Convert through JSON, so that 1.5 for an int, or -1 for a uint64, is an error instead of a wrong value.
 			return json.Unmarshal(strconv.AppendFloat(nil, arg.Float(), 'f', -1, 64), p)
 		case param.Kind() == reflect.String:
 			param.SetString(arg.String())

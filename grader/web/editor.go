@@ -71,7 +71,7 @@ func (a *app) hover(q editorQuery) *editor.Hover { return a.editor.Hover(q.Files
 
 func (a *app) define(q editorQuery) *editor.Place { return a.editor.Definition(q.Files, q.File, q.At) }
 
-// A renaming has the edits that rename an identifier, or else the reason why that is impossible.
+// A renaming is the result of renaming an identifier: either the edits to apply, or the reason why it was refused.
 type renaming struct {
 	Edits   []editor.Edit `json:"edits,omitempty"`
 	Problem i18n.Text     `json:"problem"`

@@ -26,8 +26,9 @@ type failedTest struct {
 	Failure *view.Failure `json:"failure"`
 }
 
-// judgeRepair implements the JavaScript function repair(outcomes, task). It decides whether a server of the bug clinic
-// is repaired, given the outcomes that repair.Judge needs. The module must be open as an exam.
+// judgeRepair implements the JavaScript function repair(outcomes, task). It passes the tests' outcomes to
+// repair.Judge, which decides whether the learner has repaired a server of the bug clinic. The module must be open as
+// an exam.
 func (a *app) judgeRepair(outcomes outcomeList, task repair.Task) (repairVerdict, error) {
 	res, err := a.verdictOf(outcomes)
 	if err != nil {

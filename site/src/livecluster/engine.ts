@@ -87,7 +87,7 @@ export class ProgramEngine implements Engine {
       return await this.call('liveAdvance', Math.ceil(t), budget);
     } catch (e) {
       if (!(e instanceof CancelledError)) throw e;
-      // The page has removed a player in the middle of its playback, and ended the web worker. The run ends here.
+      // The page terminates the web worker when it removes a player, also during playback. That is not an error.
       this.close();
       return this.emptyUpdate();
     }
