@@ -149,6 +149,18 @@ func (c *Commands) hideSecretSeed(g *grading, f *gradeFlags) error {
 	return nil
 }
 
+// avoidSecretSeed replaces the course file's secret seed with the default seed. It serves watch, soak and race, whose
+// results name the seeds of their runs, and may end up in a log that students can read.
+func (c *Commands) avoidSecretSeed(g *grading) {
+	if !g.usesSecretSeed() {
+		return
+	}
+	c.Note("This command shows its seeds, so it uses the default seeds instead of the course file's secret one.\n",
+		"这条命令会显示所用的种子，所以使用默认种子，不使用课程文件的保密种子。\n")
+	g.course.Seeds.First, g.course.Seeds.FirstEnv = 0, ""
+	g.spec.Seed = 0
+}
+
 // sheet returns the input of the output formats for the result of all tests, including the hidden ones.
 func (g *grading) sheet(res *grader.Result, o report.Options) *export.Sheet {
 	if g.course == nil {

@@ -61,6 +61,7 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 	if err := c.readSelection(g, f.course, args); err != nil {
 		return err
 	}
+	c.avoidSecretSeed(g)
 	spec, err := g.visibleSpec()
 	if err != nil {
 		return err

@@ -59,6 +59,7 @@ func (c *Commands) soak(ctx context.Context, f *selectFlags, args []string) erro
 	if err := c.readSelection(g, f.course, args); err != nil {
 		return err
 	}
+	c.avoidSecretSeed(g)
 	spec, err := g.visibleSpec()
 	if err != nil {
 		return err

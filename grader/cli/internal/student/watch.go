@@ -97,6 +97,7 @@ func (c *Commands) watch(cmd *cobra.Command, selected *selectFlags, args []strin
 	if err := c.readSelection(g, selected.course, args); err != nil {
 		return err
 	}
+	c.avoidSecretSeed(g)
 	g.applyCourseHints(cmd, &f.show)
 	f.show.Replay = g.replayCommand
 	files := watchFiles(g.lab, g.source)
