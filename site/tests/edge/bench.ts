@@ -7,10 +7,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildWorker, readManifest, startEdge, startWorker } from '../../scripts/edge.mjs';
+import { buildTools } from '../tools.ts';
 import { sampleRun, send } from './worker.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 200);
 const MAX_SLOWDOWN = 2;
+
+await buildTools(); // sampleRun needs bin/replay
 
 const folder = join(mkdtempSync(`${tmpdir()}/raftlab-hello-`), 'worker');
 buildWorker(folder, './wasm/edge/testdata/hello');
