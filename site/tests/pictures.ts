@@ -24,9 +24,9 @@ interface Picture {
   set(page: Page): Promise<void>;
 }
 
-/** Clicks the event with this text in the report's "What happened" timeline. */
+/** Clicks the last event with this text in the report's "What happened" timeline. */
 const clickEvent = (page: Page, sentence: string) =>
-  page.locator('.chain li', { hasText: sentence }).getByRole('button').click();
+  page.locator('.chain li', { hasText: sentence }).last().getByRole('button').click();
 
 const pictures: Picture[] = [
   {
@@ -40,7 +40,7 @@ const pictures: Picture[] = [
     bug: 'snapshot-term-is-current',
     test: 'compaction/snapshot_term',
     async set(page) {
-      await clickEvent(page, 'server 2 asks for votes');
+      await clickEvent(page, 'asks for votes');
       await page.click('[data-view=logs]');
     },
   },
