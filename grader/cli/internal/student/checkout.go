@@ -165,7 +165,7 @@ func recognizeCode(lab submission.Lab, dir, editionFlag string) *submission.Edit
 // the student has begun. Like folderLab, it may return nil.
 func (co *checkout) defaultLab() *courselabs.CheckoutLab {
 	l := co.folderLab()
-	if l != co.Raft() || co.Begun() != nil {
+	if l != co.Raft() {
 		return l
 	}
 	return cmp.Or(co.LastBegun(), l)
