@@ -40,7 +40,7 @@ const PAGES: [path: string, ready: string, downloads: [RegExp, ...RegExp[]]][] =
   [
     'lessons/06-terms-and-elections/',
     '[data-cluster=on]',
-    [/InteractivePlayer.*\.js$/, /session.*\.js$/, ...SIMULATOR],
+    [/InteractivePlayer.*\.js$/, /\/cluster\..*\.js$/, ...SIMULATOR],
   ],
   ['lessons/short/#log', '[data-cluster=on]', [/ArticleFigure.*\.js$/]],
   ['playground/', '.raftlab-player .node', [/Playground.*\.js$/, ...SIMULATOR]],
