@@ -95,6 +95,8 @@ STEPS = lint site-quick command packages acceptance verdicts site-long
 test-all: STEPS := $(patsubst acceptance,renamed races other-acceptance,$(STEPS)) next-go wazero cross
 WITH_CPU = $(GO_TEST) -json -exec "\"$$PWD/bin/runtests\" -cpu"
 SITE_TEST = $(MAKE) edge && cd site && npm run --silent test:json --
+SITE_TOUR = tests/browser/tour.test.ts
+SITE_FILES = $(patsubst site/%,%,$(wildcard site/tests/browser/*.test.ts site/tests/long/*.test.ts))
 RENAMED_TEST = TestRenamedDesignsAreNotAccused
 RACES_TEST = TestValidProgramsHaveNoRaces
 STEP_lint = $(MAKE) -j2 -k lint typecheck
@@ -105,8 +107,8 @@ STEP_acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip ^TestVerdicts$$
 STEP_renamed = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RENAMED_TEST)$$
 STEP_races = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RACES_TEST)$$
 STEP_other-acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip "^(TestVerdicts|$(RENAMED_TEST)|$(RACES_TEST))$$"
-STEP_site-quick = $(SITE_TEST) tests/unit/*.test.ts tests/edge/*.test.ts tests/browser/tour.test.ts
-STEP_site-long = $(SITE_TEST) tests/browser/*.test.ts tests/long/*.test.ts
+STEP_site-quick = $(SITE_TEST) tests/unit/*.test.ts tests/edge/*.test.ts $(SITE_TOUR)
+STEP_site-long = $(SITE_TEST) $$(../bin/runtests -slice $(filter-out $(SITE_TOUR),$(SITE_FILES)))
 # OTHER_GO is the next release, once it has a release candidate. Until then, it is the oldest that grade supports.
 OTHER_GO ?= go1.26.8
 STEP_next-go = sh .ci/other-go --short $(OTHER_GO)
@@ -120,7 +122,16 @@ CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is
 check test-all: export QUALITY ?= 1
 check test-all: export GOFLAGS += -buildvcs=false
 
-check: $(if $(SITE_STEPS),tools) bin/runtests ## run the linters and every test, each with at least one case; STEPS=packages runs one step
+# `make check` runs one slice of the long tests, and those that failed last (see internal/dev/tier). With this number of
+# slices, CI takes about an hour on two cores. .github/workflows/ci.yml runs each slice as a job.
+SLICES = 6
+SLICE ?= 1
+check: export RAFTLAB_SLICE = $(if $(filter all,$(SLICE)),all,$(SLICE)/$(SLICES))
+check: export RAFTLAB_COMMIT = $(shell git rev-parse HEAD 2>/dev/null)
+# The failures are kept outside the checkout, because CI starts from a fresh clone.
+check test-all: export RAFTLAB_FAILURES = $(TEST_CACHE)/failures.txt
+
+check: $(if $(SITE_STEPS),tools) bin/runtests ## run the linters and a slice of the long tests; SLICE=all runs all slices, and STEPS=packages one step
 	@bin/runtests $(CHECKS)
 
 test-all: $(if $(SITE_STEPS),tools) bin/runtests ## run the same with all cases, seeds, toolchains and browsers

@@ -9,7 +9,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        share: [1, 2, 3, 4]
+        slice: [1, 2, 3, 4, 5, 6]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -23,9 +23,9 @@ jobs:
           node-version: 26
       - run: bash .ci/run
         env:
-          SHARE: ${{ matrix.share }}
+          SLICE: ${{ matrix.slice }}
       - run: make cross
-        if: matrix.share == 1
+        if: matrix.slice == 1
   other-systems:
     strategy:
       matrix:

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -44,27 +45,20 @@ func hasExpectedOutput(script string) bool {
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	scripts, _ := filepath.Glob("testdata/script/*.txtar")
-	if testing.Short() {
-		// Skip each of the other scripts by name, so that "make test" counts it as a long test.
-		for _, file := range scripts {
-			if name := strings.TrimSuffix(filepath.Base(file), ".txtar"); !slices.Contains(withoutServers, name) {
-				t.Run(name, func(t *testing.T) { tier.Long(t) })
-			}
-		}
-		scripts = nil
-		for _, name := range withoutServers {
-			scripts = append(scripts, "testdata/script/"+name+".txtar")
-		}
-	}
 	if *update {
 		scripts = slices.DeleteFunc(scripts, func(file string) bool {
 			return !hasExpectedOutput(repositoryFile(t, "grader/cli/"+file))
 		})
 	}
-	runScripts(t, scripts)
+	runScripts(t, scripts, func(t testing.TB) {
+		if !slices.Contains(withoutServers, path.Base(t.Name())) {
+			tier.Long(t)
+		}
+	})
 }
 
-// runScripts runs scripts in parallel. Besides testscript's own commands, they can use these:
+// runScripts runs scripts in parallel. Each script's subtest first calls `begin`, which may skip it. Besides testscript's
+// own commands, the scripts can use these:
 //
 //	exits CODE COMMAND...   runs a command and checks its exit code; CODE can be a list such as 0,1
 //	server DIR [NAME...]    copies the named fixtures to DIR in order; the default is the correct server
@@ -76,7 +70,7 @@ func TestScripts(t *testing.T) {
 //	fields FILE             checks that the JSON on stdout has each field that FILE lists, such as .parts[].name
 //
 // A script doesn't quote the sentences of a report. It uses the commands in script_wording_test.go instead.
-func runScripts(t *testing.T, scripts []string) {
+func runScripts(t *testing.T, scripts []string, begin func(testing.TB)) {
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -97,6 +91,7 @@ func runScripts(t *testing.T, scripts []string) {
 		Files:         scripts,
 		UpdateScripts: *update,
 		Setup: func(e *testscript.Env) error {
+			begin(e.T().(testing.TB))
 			e.Setenv("GOCACHE", strings.TrimSpace(string(goCache)))
 			e.Setenv("XDG_CACHE_HOME", modules)
 			e.Setenv("LocalAppData", modules)

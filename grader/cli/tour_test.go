@@ -18,7 +18,7 @@ import (
 // testdata/script.
 func TestTour(t *testing.T) {
 	t.Parallel()
-	runScripts(t, tour())
+	runScripts(t, tour(), func(testing.TB) {})
 }
 
 func tour() []string {

@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 
 export interface GoEvent {
   Action: 'output' | 'pass' | 'fail' | 'skip';
-  /** The file in this folder, the enclosing suites and the test's name, separated by slashes. */
+  /** The file as `make check` passes it, the enclosing suites and the test's name, separated by slashes. */
   Test: string;
   Output?: string;
   /** The wall time in seconds. */
@@ -15,7 +15,7 @@ export interface GoEvent {
 const line = ({ Action, ...rest }: GoEvent): string =>
   `${JSON.stringify({ Action, Package: 'site', ...rest })}\n`;
 
-const shortPath = (file = ''): string => relative(import.meta.dirname, file);
+const shortPath = (file = ''): string => relative(`${import.meta.dirname}/..`, file);
 
 export default async function* report(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   /** The names of the current test and its parents. Node reports tests in order, even if they ran concurrently. */

@@ -64,7 +64,7 @@ func brokenRules(t *testing.T) (list []brokenRule) {
 // A server that breaks one rule gets a true sentence about that rule, and a line near its mistake. That holds for
 // advice, and for the report on a run that fails.
 func TestBrokenRuleIsReportedWithItsLine(t *testing.T) {
-	tier.Long(t)
+	tier.LongTable(t)
 	for _, b := range brokenRules(t) {
 		if b.raft != "correct" && !tier.All() {
 			continue // each rule is broken in two Rafts
@@ -143,7 +143,7 @@ func TestEveryObservedRuleIsDocumentedAndBrokenInTwoRafts(t *testing.T) {
 
 // The cause of these failures must quote the function with the mistake, and not only the code that suffers from it.
 func TestCauseQuotesTheFaultyHandler(t *testing.T) {
-	tier.Long(t)
+	tier.LongTable(t)
 	for _, c := range []struct{ program, test, rule, function, hint string }{
 		{"refuses-inside-snapshot", "compaction/first_message", "same-request", "AppendEntries", "Skip the entries"},
 		{"queues-outdated-snapshot", "compaction/(outdated|late_snapshots|own_snapshots)", "apply-order", "InstallSnapshot", "already committed"},

@@ -112,7 +112,7 @@ func (r plantedRace) matches(found grader.Race) bool {
 }
 
 func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
-	tier.Long(t)
+	tier.LongTable(t)
 	files, _ := filepath.Glob("testdata/races*/*.txtar")
 	if len(files) == 0 {
 		t.Fatal("there is no planted race")
@@ -248,7 +248,7 @@ func TestInterruptedCheckKeepsItsRaces(t *testing.T) {
 // Correct and unfinished programs must have no races in the tests that the detector runs by default. With -soak, the
 // detector runs all tests.
 func TestValidProgramsHaveNoRaces(t *testing.T) {
-	tier.Long(t)
+	tier.LongTable(t)
 	valid := slices.DeleteFunc(fixtures(t), func(f fixture) bool { return f.bug != nil })
 	for _, year := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		valid = append(valid, fixture{name: "years/" + year, files: func(t *testing.T) fs.FS {

@@ -37,7 +37,7 @@ func raftFixtures(all []fixture) []fixture {
 // the grader report a mistake. So with meaningless and with misleading names, each correct program must still get the
 // score listed in testdata/verdicts.txt.
 func TestRenamedDesignsAreNotAccused(t *testing.T) {
-	tier.Long(t)
+	tier.LongTable(t)
 	table := verdicts.Open(t, verdictsFile, false)
 	for _, f := range selectPrograms(t, raftFixtures(correctPrograms(t)), tier.All(), "designs/prevote") {
 		for _, style := range []rename.Style{rename.Meaningless, rename.Misleading} {

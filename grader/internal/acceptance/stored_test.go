@@ -96,7 +96,7 @@ func storedCases() []storedCase {
 // TestStoredResultsAreFresh grades each case again, and compares the result with the stored one. With -update, it
 // replaces the results that have changed.
 func TestStoredResultsAreFresh(t *testing.T) {
-	tier.Long(t)
+	tier.LongTable(t)
 	if !golden.SameGo() {
 		t.Skipf("the results are for %sx", tableGo)
 	}

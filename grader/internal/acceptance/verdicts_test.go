@@ -39,7 +39,7 @@ const verdictsFile = "testdata/verdicts.txt"
 
 // TestVerdicts grades each program, and compares the result with the program's row in testdata/verdicts.txt.
 func TestVerdicts(t *testing.T) {
-	tier.Long(t)
+	tier.LongTable(t)
 	table := verdicts.Open(t, verdictsFile, *update)
 	// Rows can be compared in every detail only if the runs are the same as when the table was generated.
 	exact := strings.HasPrefix(runtime.Version(), tableGo) && *firstFlag == 1 && *seedsFlag == 0
@@ -74,6 +74,7 @@ func TestVerdicts(t *testing.T) {
 
 	for _, f := range programs {
 		t.Run(f.name, func(t *testing.T) {
+			tier.Long(t)
 			t.Parallel()
 			defer func() {
 				// Print the failure immediately. "go test" reports failures only after all subtests end, and "make

@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,22 +11,23 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 const root = "../../.."
 
-// standIns replaces make and git for .ci/run. COMMIT is the repository's commit, and FAILING is a target that fails.
-const standIns = `
+// standIn replaces make for .ci/run. FAILING is a target that fails.
+const standIn = `
 make() { echo "$*"; [ "$1" != "$FAILING" ]; }
-git() { [ -n "$COMMIT" ] && echo "$COMMIT"; }
-export -f make git
+export -f make
 bash .ci/run`
 
-// simulate runs .ci/run with the stand-ins, and returns a line with the arguments of each make command.
+// simulate runs .ci/run with the stand-in, and returns a line with the arguments of each make command.
 func simulate(env string) (string, error) {
-	cmd := exec.Command("bash", "-c", standIns)
+	cmd := exec.Command("bash", "-c", standIn)
 	cmd.Dir = root
-	cmd.Env = append(os.Environ(), "FAILING=", "COMMIT=", "SHARE=", env)
+	cmd.Env = append(os.Environ(), env)
 	out, err := cmd.Output()
 	return string(out), err
 }
@@ -41,37 +43,72 @@ func wordsIn(t *testing.T, file, pattern string) []string {
 	return strings.Fields(strings.ReplaceAll(m[1], ",", ""))
 }
 
-func TestTheSharesCoverEveryStep(t *testing.T) {
-	want := wordsIn(t, "Makefile", `(?m)^STEPS = lint site-quick (.*)`)
-	for variable, values := range map[string][]string{
-		"SHARE":  wordsIn(t, ".github/workflows/ci.yml", `share: \[(.*)\]`),
-		"COMMIT": {"", "00000009", "0000000a", strings.Repeat("f", 40)},
-	} {
-		var got []string
-		for _, value := range values {
-			out, err := simulate(variable + "=" + value)
-			steps, ok := strings.CutPrefix(out, "test\ncheck STEPS=lint site-quick ")
-			if !ok || err != nil {
-				t.Fatalf("%s=%s: want make test and the quick steps, got %q: %v", variable, value, out, err)
-			}
-			got = append(got, strings.Fields(steps)...)
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%s in %q runs the steps %q, want %q", variable, values, got, want)
+func TestCIRunsEveryStep(t *testing.T) {
+	if got, err := simulate("FAILING="); got != "test\ncheck\n" || err != nil {
+		t.Errorf("want make test and make check without arguments, got %q: %v", got, err)
+	}
+}
+
+// sliceOf returns the slice that a make command passes to its tests. env sets the variable SLICE.
+func sliceOf(t *testing.T, target, env string) string {
+	t.Helper()
+	// The option -o keeps make from building the prerequisites, and this shell prints the slice instead of running tests.
+	shell := filepath.Join(t.TempDir(), "sh")
+	script := "#!/bin/sh\ncase $2 in bin/runtests*) echo \"slice=$RAFTLAB_SLICE\" ;; *) exec sh \"$@\" ;; esac\n"
+	if err := os.WriteFile(shell, []byte(script), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	out := runMake(t, env, "-o", "bin/runtests", "-o", "bin/wazero/go.work", "SHELL="+shell, "STEPS=packages", target)
+	_, slice, ok := strings.Cut(out, "slice=")
+	if !ok {
+		t.Fatalf("make %s: want a call of bin/runtests, got %q", target, out)
+	}
+	return strings.TrimSpace(slice)
+}
+
+func TestWorkflowRunsEverySlice(t *testing.T) {
+	variable := wordsIn(t, ".github/workflows/ci.yml", `run: bash .ci/run\n +env:\n +(\w+): \$\{\{ matrix.slice \}\}`)[0]
+	jobs := wordsIn(t, ".github/workflows/ci.yml", `slice: \[(.*)\]`)
+	for i, job := range jobs {
+		if got, want := sliceOf(t, "check", variable+"="+job), fmt.Sprintf("%d/%d", i+1, len(jobs)); got != want {
+			t.Errorf("the job %s runs the slice %s, want %s", job, got, want)
 		}
 	}
+}
+
+func TestOnlyMakeCheckRunsASlice(t *testing.T) {
+	for _, c := range []struct{ target, env, want string }{
+		{"check", "SLICE=all", "all"},
+		{"test", "SLICE=2", ""},
+		{"test-all", "SLICE=2", ""},
+	} {
+		if got := sliceOf(t, c.target, c.env); got != c.want {
+			t.Errorf("%s make %s runs the slice %q, want %q", c.env, c.target, got, c.want)
+		}
+	}
+}
+
+// runMake runs make with one more environment variable, and returns its output.
+func runMake(t *testing.T, env string, args ...string) string {
+	t.Helper()
+	cmd := exec.Command("make", append([]string{"--no-print-directory"}, args...)...)
+	cmd.Dir = root
+	// The make that runs this test may have set STEPS and a slice.
+	cmd.Env = append(os.Environ(), "MAKEFLAGS=", tier.SliceEnv+"=", env)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("make %s: %v\n%s", args, err, out)
+	}
+	return string(out)
 }
 
 // stepsOf returns the steps that "make test-all" would run with the given arguments, as 'NAME: COMMAND'.
 func stepsOf(t *testing.T, args ...string) []string {
 	t.Helper()
-	cmd := exec.Command("make", append([]string{"--dry-run", "--no-print-directory", "test-all"}, args...)...)
-	cmd.Dir = root
-	cmd.Env = append(os.Environ(), "MAKEFLAGS=") // the make that runs this test may have set STEPS
-	out, err := cmd.CombinedOutput()
-	_, steps, ok := strings.Cut(string(out), "bin/runtests '")
-	if !ok || err != nil {
-		t.Fatalf("make test-all %s: want a call of bin/runtests, got %q: %v", args, out, err)
+	out := runMake(t, "SLICE=", append([]string{"--dry-run", "test-all"}, args...)...)
+	_, steps, ok := strings.Cut(out, "bin/runtests '")
+	if !ok {
+		t.Fatalf("make test-all %s: want a call of bin/runtests, got %q", args, out)
 	}
 	return regexp.MustCompile(`'.*?'`).FindAllString("'"+steps, -1)
 }

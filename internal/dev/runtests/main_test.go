@@ -75,7 +75,7 @@ func TestOutputEndsWithFailuresAndTotals(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var out strings.Builder
-			code := runSteps(t.Context(), &out, c.steps)
+			code := runSteps(t.Context(), &out, c.steps, "")
 			matches := regexp.MustCompile(c.want + `\n$`).MatchString(totalTime.ReplaceAllString(out.String(), ""))
 			if code != c.code || !matches || strings.Contains(out.String(), "noise") {
 				t.Errorf("want exit code %d and %q, got %d and:\n%s", c.code, c.want, code, &out)
@@ -87,9 +87,9 @@ func TestOutputEndsWithFailuresAndTotals(t *testing.T) {
 // This test runs the real "go test", so that it also covers the way from tier.Long to the events.
 func TestLongTestsAndOtherSkipsAreCountedApart(t *testing.T) {
 	var out strings.Builder
-	runSteps(t.Context(), &out, []string{"Go: go test -count=1 -vet=off -json -short ./testdata/skips"})
+	runSteps(t.Context(), &out, []string{"Go: go test -count=1 -vet=off -json -short ./testdata/skips"}, "")
 
-	want := "\n7 long tests are left for make check.\nPASSED: 3 passed, 0 failed, 4 skipped\n"
+	want := "\n7 long tests are left for make check SLICE=all.\nPASSED: 3 passed, 0 failed, 4 skipped\n"
 	if !strings.HasSuffix(out.String(), want) {
 		t.Errorf("want the output to end with:%sgot:\n%s", want, &out)
 	}

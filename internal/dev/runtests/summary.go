@@ -58,6 +58,7 @@ type packageRun struct {
 	output         []string            // the output that belongs to no test
 	isLong         map[string]bool     // the tests with the attribute tier.LongAttr
 	ofSubtests     map[string]outcome  // for each test, the greatest outcome of its subtests so far
+	history        history
 	passed, failed int
 	cpu            time.Duration // 0 if it wasn't measured
 }
@@ -114,6 +115,7 @@ func (s *summary) packageNamed(name string) *packageRun {
 			running:    make(map[string][]string),
 			isLong:     make(map[string]bool),
 			ofSubtests: make(map[string]outcome),
+			history:    make(history),
 		}
 	}
 	return s.packages[name]
@@ -121,6 +123,8 @@ func (s *summary) packageNamed(name string) *packageRun {
 
 func (s *summary) addTestEvent(e event) {
 	p := s.packageNamed(e.Package)
+	p.history.add(e, p.isLong[e.Test])
+
 	switch e.Action {
 	case "output":
 		if !isProgressLine(e) {
@@ -223,9 +227,9 @@ func (s *summary) print() {
 	fmt.Fprintf(s.w, "\nThe tests took %.1f CPU minutes.\n", s.cpu.Minutes())
 	switch n := s.counts[long]; {
 	case n == 1:
-		fmt.Fprintln(s.w, "1 long test is left for make check.")
+		fmt.Fprintln(s.w, "1 long test is left for make check SLICE=all.")
 	case n > 1:
-		fmt.Fprintf(s.w, "%d long tests are left for make check.\n", n)
+		fmt.Fprintf(s.w, "%d long tests are left for make check SLICE=all.\n", n)
 	}
 	// CI reads this line, so it must contain nothing else.
 	fmt.Fprintf(s.w, "%s: %d passed, %d failed, %d skipped\n", verdict, s.counts[passed], len(s.failures), s.counts[skipped])

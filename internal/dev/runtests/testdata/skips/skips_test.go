@@ -9,7 +9,7 @@ import (
 
 func pass(*testing.T)   {}
 func long(t *testing.T) { tier.Long(t) }
-func skip(t *testing.T) { t.Skip("a long test: make check runs it") } // only tier.Long makes a test long
+func skip(t *testing.T) { t.Skip("a long test: make check SLICE=all runs it") } // only tier.Long makes a test long
 
 func TestPass(t *testing.T) { pass(t) } // 1 passed
 func TestLong(t *testing.T) { long(t) } // 1 long
