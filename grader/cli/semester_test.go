@@ -29,7 +29,7 @@ import (
 //	finals DIR ID=POINTS...   checks all final grades
 //	unpack FILE DIR           unpacks a zip
 func TestSemester(t *testing.T) {
-	tier.Long(t)
+	tier.LongTable(t)
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -51,6 +51,7 @@ func TestSemester(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/semester",
 		Setup: func(e *testscript.Env) error {
+			tier.Long(e.T().(testing.TB))
 			e.Vars = append(e.Vars, "GOCACHE="+strings.TrimSpace(string(goCache)), "XDG_CACHE_HOME="+cache,
 				"LocalAppData="+cache, "LANG=en_US.UTF-8")
 			err := os.CopyFS(filepath.Join(e.WorkDir, "lab"), os.DirFS("testdata/semester/lab"))
