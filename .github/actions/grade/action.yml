@@ -61,7 +61,7 @@ runs:
         echo "key=$(go env GOVERSION)-$source" >>"$GITHUB_OUTPUT"
         echo "build=$(go env GOCACHE)" >>"$GITHUB_OUTPUT"
         echo "modules=$(go env GOMODCACHE)" >>"$GITHUB_OUTPUT"
-    - uses: actions/cache/restore@v5
+    - uses: actions/cache/restore@v6
       id: restore
       with:
         key: grade-${{ runner.os }}-${{ runner.arch }}-${{ steps.cache.outputs.key }}
@@ -96,7 +96,7 @@ runs:
         FAIL_ON_ERROR: ${{ inputs.fail-on-error }}
       run: bash "$ACTION/grade.sh"
     # actions/cache alone would save only after a successful job, and most pushes fail a test.
-    - uses: actions/cache/save@v5
+    - uses: actions/cache/save@v6
       if: always() && steps.build.outcome == 'success' && steps.restore.outputs.cache-hit != 'true'
       with:
         key: ${{ steps.restore.outputs.cache-primary-key }}
