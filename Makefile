@@ -212,7 +212,7 @@ edge-dev: edge ## run the Cloudflare Worker and the website locally in workerd
 	cd site && npm run edge:dev
 
 edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
-	cd wasm/edge && WRANGLER_SEND_METRICS=false npx --yes wrangler@4.178.0 deploy --dry-run --outdir ../../bin/edge/dry-run
+	cd wasm/edge && WRANGLER_SEND_METRICS=false npx --yes wrangler@4.180.0 deploy --dry-run --outdir ../../bin/edge/dry-run
 
 ## Generated files
 .PHONY: golden reports verdicts player pictures clean
