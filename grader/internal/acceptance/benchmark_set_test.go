@@ -25,7 +25,7 @@ func TestBenchmarkSetScore(t *testing.T) {
 	found := 0
 	failing := 0
 	for _, m := range mistakes {
-		files, err := m.Apply(os.DirFS("testdata/ruler/server"))
+		files, err := m.Apply(os.DirFS("../../testdata/ruler/server"))
 		if err != nil {
 			t.Fatal(err)
 		}

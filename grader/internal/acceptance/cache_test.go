@@ -21,7 +21,7 @@ import (
 func hashWithCaches(t *testing.T, o build.Options) string {
 	t.Helper()
 	tier.Long(t)
-	p, err := explain.Build(t.Context(), labNamed(t, ""), submission.Source{Dir: "testdata/correct"}, o)
+	p, err := explain.Build(t.Context(), labNamed(t, ""), submission.Source{Dir: "../../testdata/correct"}, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +96,8 @@ func TestGoCacheNeverChangesModule(t *testing.T) {
 	t.Parallel()
 	o := build.Options{CacheDir: t.TempDir()}
 	module := func() string {
-		m, err := build.Build(t.Context(), submission.Source{Dir: "testdata/correct", Lab: labNamed(t, "").Submission()}, o)
+		src := submission.Source{Dir: "../../testdata/correct", Lab: labNamed(t, "").Submission()}
+		m, err := build.Build(t.Context(), src, o)
 		if err != nil {
 			t.Fatal(err)
 		}

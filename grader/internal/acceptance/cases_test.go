@@ -32,7 +32,7 @@ import (
 // file to add.
 func writeCase(t *testing.T, name string) string {
 	t.Helper()
-	archive, err := txtar.ParseFile("testdata/cases/" + name + ".txtar")
+	archive, err := txtar.ParseFile("../../testdata/cases/" + name + ".txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,14 +92,14 @@ func writeBase(t *testing.T, base string) string {
 	}
 	if base == "correct" || strings.HasPrefix(base, "variants/") {
 		dir := t.TempDir()
-		if err := os.CopyFS(dir, os.DirFS("testdata/"+base)); err != nil {
+		if err := os.CopyFS(dir, os.DirFS("../../testdata/"+base)); err != nil {
 			t.Fatal(err)
 		}
 		return dir
 	}
 	if base == "correct-kv" {
 		dir := writeBase(t, "correct")
-		if err := os.CopyFS(dir, os.DirFS("testdata/correct-kv")); err != nil {
+		if err := os.CopyFS(dir, os.DirFS("../../testdata/correct-kv")); err != nil {
 			t.Fatal(err)
 		}
 		return dir
@@ -137,7 +137,7 @@ func writeOnCorrectRaft(t *testing.T, lab string) string {
 	dir := t.TempDir()
 	raft := filepath.Join(dir, "raft")
 	if err := errors.Join(
-		os.CopyFS(dir, files), os.RemoveAll(raft), os.CopyFS(raft, os.DirFS("testdata/correct/raft")),
+		os.CopyFS(dir, files), os.RemoveAll(raft), os.CopyFS(raft, os.DirFS("../../testdata/correct/raft")),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +146,7 @@ func writeOnCorrectRaft(t *testing.T, lab string) string {
 
 // Each file in testdata/cases replaces lines of a correct solution. Those lines must still exist in the solution.
 func TestCasesApply(t *testing.T) {
-	files, err := filepath.Glob("testdata/cases/*.txtar")
+	files, err := filepath.Glob("../../testdata/cases/*.txtar")
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
 	}

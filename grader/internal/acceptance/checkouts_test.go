@@ -19,7 +19,7 @@ import (
 // writeServices2025 writes correct solutions of MIT's 2025 labs into a temporary folder, and returns the folder.
 func writeServices2025(t *testing.T) string {
 	t.Helper()
-	lock, err := txtar.ParseFile("testdata/kvsrv/lock.txtar")
+	lock, err := txtar.ParseFile("../../testdata/kvsrv/lock.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}

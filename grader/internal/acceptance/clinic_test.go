@@ -62,7 +62,7 @@ func TestClinicRuns(t *testing.T) {
 			}
 
 			if *update {
-				recordFailure(t, "../labs/clinic/runs/"+c.Name+".run", program, test)
+				recordFailure(t, "../../../labs/clinic/runs/"+c.Name+".run", program, test)
 			}
 			checkStudy(t, c, program, grader.Run{Part: test.Part, Test: test.Name, Seed: c.Seed})
 			checkLog(t, c, program, test)
@@ -89,7 +89,7 @@ func checkLog(t *testing.T, c clinic.Case, program *grader.Program, test *grader
 		t.Fatal(err)
 	}
 	text := strings.ReplaceAll(string(data), `{"Kind":`, "\n"+`{"Kind":`) + "\n"
-	golden.Check(t, "internal/learn/casestudy/logs/"+c.Name+".json", text)
+	golden.Check(t, "../learn/casestudy/logs/"+c.Name+".json", text)
 }
 
 // checkClue checks that the timeline which grade clinic exports has an event that matches Case.Clue.
@@ -125,7 +125,7 @@ func checkStudy(t *testing.T, c clinic.Case, program *grader.Program, run grader
 	if err := encoder.Encode(study); err != nil {
 		t.Fatal(err)
 	}
-	golden.Check(t, "internal/learn/casestudy/studies/"+c.Name+".json", text.String())
+	golden.Check(t, "../learn/casestudy/studies/"+c.Name+".json", text.String())
 }
 
 // checkEvents checks that the answer is the first forbidden event, and that the grader's diagnosis agrees with it.
@@ -174,7 +174,7 @@ func TestClinicFixes(t *testing.T) {
 // Each case must accept a correct repair that it doesn't offer, and refuse repairs that only satisfy its own test.
 func TestClinicRepairs(t *testing.T) {
 	t.Parallel()
-	archive, err := txtar.ParseFile("../labs/clinic/testdata/repairs.txtar")
+	archive, err := txtar.ParseFile("../../../labs/clinic/testdata/repairs.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -350,7 +350,7 @@ func recordFailure(t *testing.T, file string, program *grader.Program, test *gra
 // bugsIn returns the planted bugs in a folder of testdata.
 func bugsIn(t *testing.T, folder string) []corpus.Bug {
 	t.Helper()
-	bugs, err := corpus.Load(os.DirFS("testdata/" + folder))
+	bugs, err := corpus.Load(os.DirFS("../../testdata/" + folder))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -360,7 +360,7 @@ func bugsIn(t *testing.T, folder string) []corpus.Bug {
 // bugNamed returns the planted bug testdata/bugs/NAME.txtar.
 func bugNamed(t *testing.T, name string) corpus.Bug {
 	t.Helper()
-	data, err := os.ReadFile("testdata/bugs/" + name + ".txtar")
+	data, err := os.ReadFile("../../testdata/bugs/" + name + ".txtar")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 )
 
 // otherCourse is the example lab from the instructors' guide, for a course whose Raft interface differs from MIT's.
-var otherCourse = os.DirFS("../docs/instructors/other-course")
+var otherCourse = os.DirFS("../../../docs/instructors/other-course")
 
 // The built-in labs grade courses that were derived from MIT's, without any configuration.
 func TestDescendantsOfMIT(t *testing.T) {
@@ -101,8 +101,8 @@ func TestLoopVariablesWithoutGoMod(t *testing.T) {
 // the submission ungraded instead of giving 0 points.
 func TestLayouts(t *testing.T) {
 	const unrecognized, zero = "not graded", "0 points"
-	mit, _ := os.ReadFile("testdata/variants/beginner/raft/raft.go")
-	other, _ := os.ReadFile("testdata/other-course/raft/raft.go")
+	mit, _ := os.ReadFile("../../testdata/variants/beginner/raft/raft.go")
+	other, _ := os.ReadFile("../../testdata/other-course/raft/raft.go")
 
 	for _, c := range []struct {
 		lab  fs.FS  // nil for the Raft lab

@@ -47,7 +47,7 @@ func TestSituations(t *testing.T) {
 }
 
 // situationsFile has one section for Raft, and one for each service. An empty line separates the sections.
-const situationsFile = "testdata/situations.txt"
+const situationsFile = "../../testdata/situations.txt"
 
 // readSituations returns all sections of the file, and the position of the one that has the same first line as `like`.
 // If there is none, it adds an empty section.

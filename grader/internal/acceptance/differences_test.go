@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -22,7 +21,7 @@ import (
 
 // differencesReference has a table of the server behaviors that raftlab and MIT judge differently, with the names of
 // the tests that fail for each.
-const differencesReference = "../docs/students/mit-tests.md"
+const differencesReference = "../../../docs/students/mit-tests.md"
 
 // An example is a program that differs from a correct one in only one way.
 type example struct {
@@ -107,7 +106,7 @@ func (x example) files(t *testing.T) fs.FS {
 	}
 	for _, b := range bugsIn(t, "bugs") {
 		if "bugs/"+b.Name == x.name {
-			files, err := b.Apply(os.DirFS("testdata/correct"))
+			files, err := b.Apply(os.DirFS("../../testdata/correct"))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -121,11 +120,7 @@ func (x example) files(t *testing.T) fs.FS {
 // readDifferences parses the table of differences in a Markdown file. It returns the cells of each row, keyed by the
 // row's first cell. These keys must equal the keys of the map `examples`.
 func readDifferences(t *testing.T, name string, columns int) map[string][]string {
-	file, err := filepath.Abs(name) // relative to the folder grader, which TestMain makes the working directory
-	if err != nil {
-		t.Fatal(err)
-	}
-	page, err := os.ReadFile(file)
+	page, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
 	}

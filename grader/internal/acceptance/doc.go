@@ -3,8 +3,8 @@
 //
 // # Programs
 //
-// The programs are in grader/testdata, whose README describes each folder. TestMain changes the working directory to
-// grader, so all relative paths start there. The tests use these terms:
+// The programs are in grader/testdata, whose README describes each folder. The comments call it testdata. The tests
+// use these terms:
 //
 //   - A planted bug is a small edit that breaks a correct program on purpose.
 //   - A fixture is a correct, unfinished or buggy program with a row in the table of verdicts, testdata/verdicts.txt.

@@ -16,7 +16,7 @@ func TestPutThatIsGivenUpMayGetOnlyAdvice(t *testing.T) {
 	t.Parallel()
 	skeleton := source(func(t *testing.T) fs.FS {
 		course := inSkeletonLayout(t, "kvsrv/2025", "kvraft/2025", "shardkv/2025")
-		return overlaySkeleton(t, labNamed(t, "shardkv").Files(), os.DirFS("testdata/correct"),
+		return overlaySkeleton(t, labNamed(t, "shardkv").Files(), os.DirFS("../../testdata/correct"),
 			course("kvsrv", "rsm", "shardgrp", "shardkv", "shardctrler"))
 	})
 	givesUpAfter := func(base source, seconds string) source {

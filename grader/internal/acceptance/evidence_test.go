@@ -85,7 +85,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 // must give the same values.
 func TestVariablesOnDemandAreTheSame(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	p := setup{Dir: "../../testdata/correct"}.mustBuild(t)
 	run := grader.Run{Part: "persistence", Test: "churn", Seed: 1}
 	whole, err1 := recording.New(t.Context(), p, run, 0)
 	lazy, err2 := recording.OnDemand(t.Context(), p, run)

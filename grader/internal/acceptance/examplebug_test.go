@@ -19,12 +19,12 @@ func TestExampleBugIsFresh(t *testing.T) {
 	if i < 0 {
 		t.Fatal("the corpus has no bug vote-not-saved")
 	}
-	want, err := bugs[i].Apply(os.DirFS("testdata/correct"))
+	want, err := bugs[i].Apply(os.DirFS("../../testdata/correct"))
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	const dir = "testdata/example-bug"
+	const dir = "../../testdata/example-bug"
 	if *update {
 		if err := os.RemoveAll(dir); err != nil {
 			t.Fatal(err)

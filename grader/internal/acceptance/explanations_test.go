@@ -159,7 +159,7 @@ func TestPointOfNoReturn(t *testing.T) {
 // channel. The report must mention the unread channel instead of claiming that the lock is held forever.
 func TestReportNamesUnreadChannel(t *testing.T) {
 	t.Parallel()
-	files, err := bugNamed(t, "lock-held-while-applying").Apply(os.DirFS("testdata/correct"))
+	files, err := bugNamed(t, "lock-held-while-applying").Apply(os.DirFS("../../testdata/correct"))
 	if err != nil {
 		t.Fatal(err)
 	}

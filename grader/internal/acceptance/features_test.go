@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-const featuresFile = "testdata/features.txt"
+const featuresFile = "../../testdata/features.txt"
 
 // A feature is a requirement from the handout of one part of a lab.
 type feature struct {

@@ -65,7 +65,7 @@ func TestEveryClockElects(t *testing.T) {
 	for _, d := range []string{"seeded", "polling"} {
 		t.Run(d, func(t *testing.T) {
 			r := grade(t, setup{
-				Dir: "testdata/variants/" + d, Match: regexp.MustCompile("^election/initial$"), Seed: first,
+				Dir: "../../testdata/variants/" + d, Match: regexp.MustCompile("^election/initial$"), Seed: first,
 				Seeds: seeds,
 			})
 			x := r.Parts[0].Tests[0]
@@ -84,7 +84,7 @@ const hashedTests = "election/(two_of_three|bad_network)|persistence/crash_point
 
 // hashedServers maps each value of the flag -hash to the folder of a server. An empty string means raftlab's reference
 // Raft.
-var hashedServers = map[string]string{"core": "", "module": "testdata/correct"}
+var hashedServers = map[string]string{"core": "", "module": "../../testdata/correct"}
 
 var hashFlag = flag.String("hash", "", "print the hash of a run of `core|module` (TestSameHashAnywhere starts itself with it)")
 
@@ -146,7 +146,7 @@ func TestNegativeIndexIsReported(t *testing.T) {
 		File: "raft/apply.go", Old: "\t\t\t\t\tCommandIndex: rf.lastApplied,\n",
 		New: "\t\t\t\t\tCommandIndex: rf.lastApplied - 2,\n",
 	}}}
-	files, err := bug.Apply(os.DirFS("testdata/correct"))
+	files, err := bug.Apply(os.DirFS("../../testdata/correct"))
 	if err != nil {
 		t.Fatal(err)
 	}

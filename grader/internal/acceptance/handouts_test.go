@@ -69,7 +69,7 @@ func TestHandoutsStateEveryLimit(t *testing.T) {
 				list = append(list, sandboxLimits()...)
 			}
 
-			pages, _ := filepath.Glob("../" + c.pages)
+			pages, _ := filepath.Glob("../../../" + c.pages)
 			if len(pages) == 0 {
 				t.Fatalf("no file matches %s", c.pages)
 			}

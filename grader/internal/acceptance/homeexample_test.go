@@ -15,13 +15,13 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-const homeExample = "../site/src/home/example.run"
+const homeExample = "../../../site/src/home/example.run"
 
 // The website's home page shows a recorded failure, whose explanation must be the one that the grader gives today. With
 // -update, this test records it again.
 func TestHomeExample(t *testing.T) {
 	t.Parallel()
-	files, err := bugNamed(t, "election-quorum-too-small").Apply(os.DirFS("testdata/correct"))
+	files, err := bugNamed(t, "election-quorum-too-small").Apply(os.DirFS("../../testdata/correct"))
 	if err != nil {
 		t.Fatal(err)
 	}

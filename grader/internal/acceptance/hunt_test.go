@@ -170,8 +170,8 @@ func TestHuntIsSilent(t *testing.T) {
 	scenarios := *scenariosFlag
 	servers := []server{
 		{what: "the core"},
-		{what: "a Raft", dir: "testdata/correct"},
-		{what: "an actor", dir: "testdata/variants/actor"},
+		{what: "a Raft", dir: "../../testdata/correct"},
+		{what: "an actor", dir: "../../testdata/variants/actor"},
 		{what: "a service", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files()},
 		{what: "a service on the core", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files(), onReference: true},
 		{what: "a lock", dir: ".", files: correctKV(t), lab: labNamed(t, "lock").Files()},
@@ -260,7 +260,7 @@ func TestHuntAllowsIndex0IfAllTestsDo(t *testing.T) {
 // reduce each failing run to a short script.
 func TestFailuresOfTheExampleBugShrink(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: "testdata/example-bug"}.mustBuild(t)
+	p := setup{Dir: "../../testdata/example-bug"}.mustBuild(t)
 	for _, seed := range []uint64{1, 11} {
 		spec := grader.Spec{Match: regexp.MustCompile("^persistence/two_candidates$"), Seed: seed}
 		res, err := grader.Grade(t.Context(), p, spec, grader.Options{})

@@ -74,7 +74,7 @@ def run(c):
 
 scenario(run, seed = 1, servers = 3, preempt = 0)
 `
-	if e := runScenario(t, setup{Dir: "testdata/correct"}.mustBuild(t), scenario); e != nil {
+	if e := runScenario(t, setup{Dir: "../../testdata/correct"}.mustBuild(t), scenario); e != nil {
 		t.Error(e.Message)
 	}
 }

@@ -20,7 +20,7 @@ import (
 // mention the request, the server's variables, the reply and the source line.
 func TestInterview(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	p := setup{Dir: "../../testdata/correct"}.mustBuild(t)
 	run := grader.Run{Part: "persistence", Test: "acknowledged", Seed: 1}
 	all := checkInterview(t, p, run)
 	first := recording.ChooseQuestions(all, 1)
@@ -53,7 +53,7 @@ func TestInterview(t *testing.T) {
 // A correct leader's votes must add up to a majority, and the answer about a refusal must show even a long log.
 func TestInterviewAnswersAreSufficient(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	p := setup{Dir: "../../testdata/correct"}.mustBuild(t)
 	majority := regexp.MustCompile(`its own vote, that makes [345]\. A majority of 5 servers is 3`)
 	log := regexp.MustCompile(`(log|entries) = \[.*\]`)
 
@@ -85,7 +85,7 @@ func TestInterviewsAboutBuggyServers(t *testing.T) {
 	t.Parallel()
 	for _, b := range tier.Cases(2, bugsIn(t, "bugs")[:20]) {
 		t.Run(b.Name, func(t *testing.T) {
-			files, err := b.Apply(os.DirFS("testdata/correct"))
+			files, err := b.Apply(os.DirFS("../../testdata/correct"))
 			if err != nil {
 				t.Fatal(err)
 			}

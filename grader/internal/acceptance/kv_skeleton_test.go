@@ -52,10 +52,10 @@ func overlay(t *testing.T, folders ...fs.FS) fstest.MapFS {
 // service, then the lock.
 func TestSkeletonsOfServices(t *testing.T) {
 	t.Parallel()
-	raft := os.DirFS("testdata/correct")
+	raft := os.DirFS("../../testdata/correct")
 	kv := fstest.MapFS{}
 	for _, name := range []string{"kv/server.go", "kv/client.go"} {
-		data, err := os.ReadFile("testdata/correct-kv/" + name)
+		data, err := os.ReadFile("../../testdata/correct-kv/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -163,7 +163,7 @@ func TestLabsAreDetectedFromTheSkeleton(t *testing.T) {
 // testkit.InSkeletonLayout.
 func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 	t.Helper()
-	all := testkit.InSkeletonLayout(t, "testdata", archives...)
+	all := testkit.InSkeletonLayout(t, "../../testdata", archives...)
 	return func(names ...string) fs.FS {
 		some := fstest.MapFS{}
 		for file, f := range all {
@@ -185,7 +185,7 @@ func TestLabsOfCourseInOwnLayout(t *testing.T) {
 	}{
 		{"kvlock", "", []fs.FS{course("kvsrv", "lock")}},
 		{"shardkv", "^(shards/join_leave|recovery/unfinished)$",
-			[]fs.FS{os.DirFS("testdata/correct"), course("kvsrv", "rsm", "shardctrler", "shardgrp", "shardkv")}},
+			[]fs.FS{os.DirFS("../../testdata/correct"), course("kvsrv", "rsm", "shardctrler", "shardgrp", "shardkv")}},
 	} {
 		t.Run(x.lab, func(t *testing.T) {
 			o := setup{

@@ -17,7 +17,7 @@ func correctLock(t *testing.T) fs.FS {
 	t.Helper()
 	var a txtar.Archive
 	for _, file := range []string{"2025", "lock"} {
-		part, err := txtar.ParseFile("testdata/kvsrv/" + file + ".txtar")
+		part, err := txtar.ParseFile("../../testdata/kvsrv/" + file + ".txtar")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -25,7 +25,7 @@ func withService(t *testing.T, name, service string) *year {
 	t.Helper()
 	y := readYear(t, name)
 	y.gradedDir = "."
-	archive, err := txtar.ParseFile("testdata/kvraft/" + service + ".txtar")
+	archive, err := txtar.ParseFile("../../testdata/kvraft/" + service + ".txtar")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 // lab with a single key/value server.
 func TestGradeFolder(t *testing.T) {
 	tier.Long(t)
-	archive, err := txtar.ParseFile("testdata/kvsrv/2025.txtar")
+	archive, err := txtar.ParseFile("../../testdata/kvsrv/2025.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}

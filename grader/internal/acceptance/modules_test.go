@@ -17,7 +17,7 @@ import (
 // withModules returns the correct server, plus the vendored Go modules in testdata/modules.txtar.
 func withModules(t *testing.T) fstest.MapFS {
 	t.Helper()
-	archive, err := txtar.ParseFile("testdata/modules.txtar")
+	archive, err := txtar.ParseFile("../../testdata/modules.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +25,7 @@ func withModules(t *testing.T) fstest.MapFS {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return overlay(t, os.DirFS("testdata/correct"), files)
+	return overlay(t, os.DirFS("../../testdata/correct"), files)
 }
 
 // addModuleFiles adds the given number of packages to the vendored module example.com/note, and makes the module

@@ -23,7 +23,8 @@ import (
 
 var (
 	mutantsFlag  = flag.Int("mutants", 3, "test `N` mutants of each program")
-	programsFlag = flag.String("programs", tier.Pick("testdata/correct", "testdata/correct,testdata/variants/*"),
+	programsFlag = flag.String("programs",
+		tier.Pick("../../testdata/correct", "../../testdata/correct,../../testdata/variants/*"),
 		"derive mutants from the correct servers in `DIRS`")
 	mutantFlag  = flag.String("mutant", "", "test only the mutants with these `IDS`")
 	mutantTests = flag.String("mutanttests", tier.Pick("^agreement/basic$", ""), "run only the tests that match `REGEXP`")
@@ -193,7 +194,7 @@ func gradeMutant(t *testing.T, files fs.FS, failing map[string]bool) (string, ma
 // mutant's ID to the reason.
 func readEquivalent(t *testing.T) map[string]string {
 	t.Helper()
-	b, err := os.ReadFile("testdata/mutants.txt")
+	b, err := os.ReadFile("../../testdata/mutants.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,7 +37,7 @@ test(freezes)`)},
 	if err != nil {
 		t.Fatal(err)
 	}
-	checkNativeRun(t, lab, "testdata/correct", grader.Run{Part: "p", Test: "freezes", Seed: 1})
+	checkNativeRun(t, lab, "../../testdata/correct", grader.Run{Part: "p", Test: "freezes", Seed: 1})
 }
 
 func checkNativeRun(t *testing.T, lab *grader.Lab, dir string, run grader.Run) {

@@ -13,7 +13,7 @@ import (
 // A lab for a new kind of server can be defined entirely by a folder of files, without changing the grader.
 func TestNewLabIsOnlyAFolder(t *testing.T) {
 	t.Parallel()
-	archive, err := txtar.ParseFile("testdata/newlab.txtar")
+	archive, err := txtar.ParseFile("../../testdata/newlab.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -90,7 +90,7 @@ func TestServiceReportsClaimOnlyWhatIsProven(t *testing.T) {
 		return overlaySkeleton(t, labNamed(t, "shardkv").Files(), fixtureOrCase(t, "history-rival-compares-numbers"))
 	}
 	onBrokenRaft := func(t *testing.T) fs.FS {
-		return overlay(t, programNamed(t, "bugs/append-not-saved"), os.DirFS("testdata/correct-kv"))
+		return overlay(t, programNamed(t, "bugs/append-not-saved"), os.DirFS("../../testdata/correct-kv"))
 	}
 	twoMistakes := checkout("kvraft2025").with(
 		`case !ok && r.Version > 0:\s+.*\s+case e.Version`, "case ok && e.Version",

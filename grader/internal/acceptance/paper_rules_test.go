@@ -27,11 +27,11 @@ type brokenRule struct {
 }
 
 func brokenRules(t *testing.T) (list []brokenRule) {
-	archive, err := txtar.ParseFile("testdata/rules.txtar")
+	archive, err := txtar.ParseFile("../../testdata/rules.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
-	folders := map[string]string{"correct": "testdata/correct", "beginner": "testdata/variants/beginner"}
+	folders := map[string]string{"correct": "../../testdata/correct", "beginner": "../../testdata/variants/beginner"}
 
 	for _, f := range archive.Files {
 		header, edit, _ := strings.Cut(string(f.Data), "\n")
@@ -121,7 +121,7 @@ func (b brokenRule) findStep(t *testing.T, p *grader.Program) *grader.TestResult
 }
 
 func TestEveryObservedRuleIsDocumentedAndBrokenInTwoRafts(t *testing.T) {
-	page, err := os.ReadFile("../docs/lab-authors/properties.md")
+	page, err := os.ReadFile("../../../docs/lab-authors/properties.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -39,11 +39,11 @@ func TestPassedRunsAreNotRepeated(t *testing.T) {
 	}
 
 	// The buggy server passes one of the two tests, so only one run is cached.
-	bug := setup{Dir: "testdata/example-bug"}.mustBuild(t)
+	bug := setup{Dir: "../../testdata/example-bug"}.mustBuild(t)
 	first := grade(bug, 1, 0)
 	same(grade(bug, 1, 1), first)
 
-	correct := setup{Dir: "testdata/correct"}.mustBuild(t)
+	correct := setup{Dir: "../../testdata/correct"}.mustBuild(t)
 	first = grade(correct, 1, 0)
 	second := grade(correct, 2, 2)
 	same(grade(correct, 1, 2), first)

@@ -28,8 +28,8 @@ var affectedFlag = flag.Bool("affected", false,
 	"with -update, repeat only the rows that "+pinsFile+" still waits for, and then rewrite that file")
 
 const (
-	pinsFile     = "testdata/runs.txt"
-	progressFile = "../bin/verdicts.progress"
+	pinsFile     = "../../testdata/runs.txt"
+	progressFile = "../../../bin/verdicts.progress"
 
 	// The seed selects one of three levels of preemption, so fewer seeds would leave a level out.
 	pinnedSeeds = 3
@@ -55,7 +55,7 @@ func TestRunsArePinned(t *testing.T) {
 		t.Skipf("the runs are those of %sx", tableGo)
 	}
 	if change := currentPins(t).Since(recordedPins(t)); !change.IsZero() {
-		t.Errorf("grades may have changed, because the hashes differ from grader/%s.\n%v"+
+		t.Errorf("grades may have changed, because the hashes differ from %s.\n%v"+
 			"If you meant this, run the following command, and read the diff of verdicts.txt:\n"+
 			"    make verdicts AFFECTED=1\n"+
 			"If you changed no code, then this release of Go may give other runs. Run the same command.", pinsFile, change)
@@ -91,14 +91,14 @@ func currentPins(t *testing.T) pins.Pins {
 
 // codePins returns a row without runs for each checker and each test.
 func codePins(t *testing.T) pins.Pins {
-	scripts, err := pins.ReadScripts(os.DirFS("../labs"))
+	scripts, err := pins.ReadScripts(os.DirFS("../../../labs"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	now := pins.Pins{"labs": {Code: scripts.Settings()}}
 
 	for _, dir := range checkers {
-		code, err := pins.GoCode(os.DirFS(".."), dir)
+		code, err := pins.GoCode(os.DirFS("../../.."), dir)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -188,7 +188,7 @@ func newPinUpdate(t *testing.T, table *verdicts.Table) *pinUpdate {
 
 	t.Cleanup(func() {
 		if left := filter(u.affected, u.isPending); len(left) > 0 {
-			fmt.Printf("grader/%s waits for %d of %d affected rows, such as %s. Go on with: make verdicts AFFECTED=1\n",
+			fmt.Printf("%s waits for %d of %d affected rows, such as %s. Go on with: make verdicts AFFECTED=1\n",
 				pinsFile, len(left), len(u.affected), left[0].name)
 		} else if err := os.WriteFile(pinsFile, []byte(now.String()), 0o666); err != nil {
 			t.Error(err)

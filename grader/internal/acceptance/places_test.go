@@ -184,7 +184,7 @@ func isSameTime(a, b sim.Time) bool { return max(a-b, b-a) < sim.Microsecond }
 // The checker must accept what a correct Raft does, and reject each small change of that.
 func TestFalsePlacesAreRejected(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	p := setup{Dir: "../../testdata/correct"}.mustBuild(t)
 	result := &mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^persistence/all_restart$"), Seeds: 1}).Parts[0].Tests[0]
 	c, run := newPlaceChecker(t, p, result), &result.Runs[0]
 

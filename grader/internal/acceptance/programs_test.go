@@ -48,7 +48,7 @@ type source func(*testing.T) fs.FS
 
 // folder returns the program in a folder of testdata.
 func folder(dir string) source {
-	return func(*testing.T) fs.FS { return os.DirFS("testdata/" + dir) }
+	return func(*testing.T) fs.FS { return os.DirFS("../../testdata/" + dir) }
 }
 
 // checkout returns a correct solution in a copy of MIT's repository. base names the solution, such as "y2024" for the
@@ -59,18 +59,18 @@ func checkout(base string) source {
 
 // mit2025 returns the correct Raft in the layout of MIT's course of 2025.
 func mit2025(t *testing.T) fs.FS {
-	return testkit.MIT2025(t, os.DirFS("testdata/correct"))
+	return testkit.MIT2025(t, os.DirFS("../../testdata/correct"))
 }
 
 // correctKV returns the correct Raft together with the correct key/value service and lock.
 func correctKV(t *testing.T) fs.FS {
-	return overlay(t, os.DirFS("testdata/correct"), os.DirFS("testdata/correct-kv"))
+	return overlay(t, os.DirFS("../../testdata/correct"), os.DirFS("../../testdata/correct-kv"))
 }
 
 // etcd returns a server that adapts go.etcd.io/raft to the lab's interface. It downloads that module if necessary.
 func etcd(t *testing.T) fs.FS {
 	cmd := exec.Command("go", "mod", "download")
-	cmd.Dir = "testdata/etcd"
+	cmd.Dir = "../../testdata/etcd"
 	cmd.Env = append(os.Environ(), "GOWORK=off")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("go mod download: %v\n%s", err, out)
@@ -163,7 +163,7 @@ func correctPrograms(t *testing.T) []fixture {
 
 // namesIn returns the names of the entries in a folder of testdata, without the extension ".txtar".
 func namesIn(t *testing.T, dir string) (names []string) {
-	entries, err := os.ReadDir("testdata/" + dir)
+	entries, err := os.ReadDir("../../testdata/" + dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -113,7 +113,7 @@ func (r plantedRace) matches(found grader.Race) bool {
 
 func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
 	tier.LongTable(t)
-	files, _ := filepath.Glob("testdata/races*/*.txtar")
+	files, _ := filepath.Glob("../../testdata/races*/*.txtar")
 	if len(files) == 0 {
 		t.Fatal("there is no planted race")
 	}
@@ -214,7 +214,7 @@ func TestRacesInTheBenchmarkSetAreFound(t *testing.T) {
 }
 
 func TestRacesDoNotDependOnWorkers(t *testing.T) {
-	p := readRace(t, "testdata/races/getstate-without-lock.txtar").build(t)
+	p := readRace(t, "../../testdata/races/getstate-without-lock.txtar").build(t)
 	one := defaultRaces(t, p, 1)
 	if !reflect.DeepEqual(one, defaultRaces(t, p, 3)) {
 		t.Error("three workers have found other races than one")
@@ -229,7 +229,7 @@ func TestRacesDoNotDependOnWorkers(t *testing.T) {
 }
 
 func TestInterruptedCheckKeepsItsRaces(t *testing.T) {
-	p := readRace(t, "testdata/races/getstate-without-lock.txtar").build(t)
+	p := readRace(t, "../../testdata/races/getstate-without-lock.txtar").build(t)
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	interruptAfterOneRun := func(progress grader.Progress) {

@@ -51,10 +51,10 @@ func TestRecordingChangesNoRun(t *testing.T) {
 		})
 	}
 
-	compare("correct", setup{Dir: "testdata/correct", Match: narrowTo("election/many|compaction/(walk|held)")})
+	compare("correct", setup{Dir: "../../testdata/correct", Match: narrowTo("election/many|compaction/(walk|held)")})
 	table := verdicts.Open(t, verdictsFile, false)
 	for _, b := range tier.Cases(3, bugs[:50]) {
-		files, err := b.Apply(os.DirFS("testdata/correct"))
+		files, err := b.Apply(os.DirFS("../../testdata/correct"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -69,7 +69,7 @@ func TestRecordingChangesNoRun(t *testing.T) {
 
 func TestMessageIsInFlightUntilItsStep(t *testing.T) {
 	t.Parallel()
-	rec, err := recording.New(t.Context(), setup{Dir: "testdata/correct"}.mustBuild(t),
+	rec, err := recording.New(t.Context(), setup{Dir: "../../testdata/correct"}.mustBuild(t),
 		grader.Run{Part: "election", Test: "initial", Seed: 1}, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -94,7 +94,7 @@ func TestMessageIsInFlightUntilItsStep(t *testing.T) {
 // saved.
 func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 	t.Parallel()
-	files, err := bugNamed(t, "vote-not-saved").Apply(os.DirFS("testdata/correct"))
+	files, err := bugNamed(t, "vote-not-saved").Apply(os.DirFS("../../testdata/correct"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ func TestReplayLogsHoldTheAppliedCommands(t *testing.T) {
 	t.Parallel()
 	for _, dir := range []string{"correct", "variants/beginner", "variants/pure"} {
 		t.Run(dir, func(t *testing.T) {
-			p := setup{Dir: "testdata/" + dir}.mustBuild(t)
+			p := setup{Dir: "../../testdata/" + dir}.mustBuild(t)
 			for _, run := range []grader.Run{
 				{Part: "agreement", Test: "old_leader", Seed: 1},
 				{Part: "compaction", Test: "install_crash", Seed: 1},
@@ -29,7 +29,7 @@ func TestReplayLogsHoldTheAppliedCommands(t *testing.T) {
 // The grader can't identify the actor's log, so the replay must not show one.
 func TestReplayOmitsAnUnidentifiedLog(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: "testdata/variants/actor"}.mustBuild(t)
+	p := setup{Dir: "../../testdata/variants/actor"}.mustBuild(t)
 	rec, err := recording.New(t.Context(), p, grader.Run{Part: "agreement", Test: "old_leader", Seed: 1}, 0)
 	if err != nil {
 		t.Fatal(err)

@@ -21,10 +21,10 @@ import (
 )
 
 // rulePackages lists the packages that define diagnosis rules.
-var rulePackages = []string{"explain/internal/diagnosis", "../internal/protocol/observer"}
+var rulePackages = []string{"../../explain/internal/diagnosis", "../../../internal/protocol/observer"}
 
 // sentencePackages lists the packages that write the sentence of a cause or of an omission.
-var sentencePackages = append([]string{"explain", "explain/internal/restart"}, rulePackages...)
+var sentencePackages = append([]string{"../../explain", "../../explain/internal/restart"}, rulePackages...)
 
 // measurements lists the sentences that state what a search has measured, which the run's trace doesn't show.
 // polling_test.go and leaks_test.go check that only the right programs get them.

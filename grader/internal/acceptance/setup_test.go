@@ -4,8 +4,6 @@ package acceptance
 
 import (
 	"io/fs"
-	"log"
-	"os"
 	"regexp"
 	"runtime/debug"
 	"sync"
@@ -192,15 +190,7 @@ func decodeTrace(t testing.TB, recorded *grader.Trace) *sim.Trace {
 	return trace
 }
 
-// TestMain changes the working directory to grader, so that tests can refer to grader/testdata as "testdata".
 func TestMain(m *testing.M) {
-	// A child process started by a test is already in the right directory.
-	if _, err := os.Stat("testdata"); err != nil {
-		if err := os.Chdir("../.."); err != nil {
-			log.Fatal(err)
-		}
-	}
-
 	// Set a soft memory limit, as the grade command does, so that the memory of closed programs is collected in time.
 	debug.SetMemoryLimit(1 << 30)
 	m.Run()

@@ -61,7 +61,7 @@ func retiringController(t *testing.T) fs.FS {
 func withShards2025(t *testing.T, y *year) fs.FS {
 	t.Helper()
 	for _, part := range []struct{ file, folder string }{{"kvsrv", "src/"}, {"shardkv", ""}} {
-		archive, err := txtar.ParseFile("testdata/" + part.file + "/2025.txtar")
+		archive, err := txtar.ParseFile("../../testdata/" + part.file + "/2025.txtar")
 		if err != nil {
 			t.Fatal(err)
 		}

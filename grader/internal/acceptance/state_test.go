@@ -45,7 +45,7 @@ func TestStateTableHasTheRelevantField(t *testing.T) {
 	for _, name := range tier.Cases(6, slices.Sorted(maps.Keys(revealingFields))) {
 		t.Run(name, func(t *testing.T) {
 			b, want := bugNamed(t, name), revealingFields[name]
-			files, err := b.Apply(os.DirFS("testdata/correct"))
+			files, err := b.Apply(os.DirFS("../../testdata/correct"))
 			if err != nil {
 				t.Fatal(err)
 			}

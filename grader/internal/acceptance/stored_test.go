@@ -106,11 +106,11 @@ func TestStoredResultsAreFresh(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			got := mustEncode(t, c.grade(t))
-			want, err := stored.ReadJSON("..", c.name)
+			want, err := stored.ReadJSON("../../..", c.name)
 			switch {
 			case bytes.Equal(got, want):
 			case *update:
-				if err := stored.WriteJSON("..", c.name, got); err != nil {
+				if err := stored.WriteJSON("../../..", c.name, got); err != nil {
 					t.Fatal(err)
 				}
 			case err != nil:
@@ -123,7 +123,7 @@ func TestStoredResultsAreFresh(t *testing.T) {
 }
 
 func TestEveryStoredResultHasACase(t *testing.T) {
-	names, err := stored.Names("..")
+	names, err := stored.Names("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}

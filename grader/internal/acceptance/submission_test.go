@@ -40,7 +40,7 @@ func TestWhatTheCourseCompilesIsGraded(t *testing.T) {
 // A submission may import a third-party module from its vendor folder.
 func TestVendoredModule(t *testing.T) {
 	t.Parallel()
-	files, err := corpus.Solution(os.DirFS("testdata/correct"), os.DirFS("testdata/vendored"))
+	files, err := corpus.Solution(os.DirFS("../../testdata/correct"), os.DirFS("../../testdata/vendored"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ func TestCodeWithoutEffectIsNotUnwritten(t *testing.T) {
 	} {
 		t.Run(c.hint, func(t *testing.T) {
 			bug := corpus.Bug{Edits: c.edits}
-			files, err := bug.Apply(os.DirFS("testdata/correct"))
+			files, err := bug.Apply(os.DirFS("../../testdata/correct"))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -86,7 +86,7 @@ func TestCodeThatARunMissesIsNotUnwritten(t *testing.T) {
 	edit := corpus.Bug{
 		Edits: []corpus.Edit{{File: "raft/persist.go", Old: save, New: "	if rf.lastIndex() > 0 {\n" + save + "	}\n"}},
 	}
-	files, err := edit.Apply(os.DirFS("testdata/correct"))
+	files, err := edit.Apply(os.DirFS("../../testdata/correct"))
 	if err != nil {
 		t.Fatal(err)
 	}

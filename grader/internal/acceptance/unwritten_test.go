@@ -52,7 +52,7 @@ func skeleton(lab string) source {
 // freshRaft returns a copy of MIT's repository in which the student hasn't written any code yet.
 func freshRaft(year string) source {
 	return func(t *testing.T) fs.FS {
-		archive, err := txtar.ParseFile("testdata/fresh/" + year + ".txtar")
+		archive, err := txtar.ParseFile("../../testdata/fresh/" + year + ".txtar")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -35,7 +35,7 @@ var (
 // testdata/verdicts.txt was generated with a Go version that starts with tableGo.
 const tableGo = golden.Go
 
-const verdictsFile = "testdata/verdicts.txt"
+const verdictsFile = "../../testdata/verdicts.txt"
 
 // TestVerdicts grades each program, and compares the result with the program's row in testdata/verdicts.txt.
 func TestVerdicts(t *testing.T) {

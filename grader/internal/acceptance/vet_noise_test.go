@@ -41,7 +41,7 @@ func TestVetHasNoFalsePositives(t *testing.T) {
 		}
 		correct[f.name] = submission.Source{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Submission()}
 	}
-	years, err := filepath.Glob("testdata/years/*.txtar")
+	years, err := filepath.Glob("../../testdata/years/*.txtar")
 	if err != nil || len(years) < 7 {
 		t.Fatal(years, err)
 	}

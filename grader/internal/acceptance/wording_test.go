@@ -21,7 +21,9 @@ func TestRewordingChangesNoHash(t *testing.T) {
 			Dir: ".", Files: overlaySkeleton(t, labs.Raft()),
 			Match: regexp.MustCompile("^(election/initial|agreement/basic)$"),
 		}},
-		{"two votes in a term", setup{Dir: "testdata/example-bug", Match: regexp.MustCompile("^(election|persistence)/")}},
+		{"two votes in a term", setup{
+			Dir: "../../testdata/example-bug", Match: regexp.MustCompile("^(election|persistence)/"),
+		}},
 		{"a type is not registered", setup{
 			Dir: writeCase(t, "kv-not-registered"), Lab: labNamed(t, "kvraft").Files(),
 			Match: regexp.MustCompile("^service/basic$"),

@@ -23,7 +23,7 @@ import (
 // test's result must not depend on the other tests that run, or on the number of workers.
 func TestWorkIsLimited(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	p := setup{Dir: "../../testdata/correct"}.mustBuild(t)
 	run := func(tests string, fuel int64, workers int) []grader.TestResult {
 		spec := grader.Spec{Match: regexp.MustCompile("^agreement/(" + tests + ")$"), Seeds: 1, Fuel: fuel}
 		r, err := grader.Grade(t.Context(), p, spec, grader.Options{Workers: workers})
@@ -65,7 +65,7 @@ func TestWorkIsLimited(t *testing.T) {
 // on it but deducts no points.
 func TestLargeGroupsMayWorkMore(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	p := setup{Dir: "../../testdata/correct"}.mustBuild(t)
 	run := func(forThree int64) grader.TestResult {
 		spec := grader.Spec{Match: regexp.MustCompile("^agreement/no_majority$"), Seeds: 1, Fuel: 10 * forThree}
 		return mustGrade(t, p, spec).Parts[0].Tests[0]
@@ -103,7 +103,7 @@ func TestWastefulPollingIsAdvice(t *testing.T) {
 
 // withLoop returns the correct server with an extra goroutine that executes the given statements in a loop.
 func withLoop(t *testing.T, loop string) fstest.MapFS {
-	files := overlay(t, os.DirFS("testdata/correct"))
+	files := overlay(t, os.DirFS("../../testdata/correct"))
 	code := string(files["raft/raft.go"].Data)
 	files["raft/raft.go"].Data = []byte(strings.Replace(code, "\tgo rf.ticker()\n", "\tgo rf.loop()\n\tgo rf.ticker()\n", 1))
 	files["raft/loop.go"] = &fstest.MapFile{Mode: 0o444, Data: []byte(`package raft
@@ -127,7 +127,7 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 
 	// This server saves 4 MiB for each change, in 32 calls of Save with 128 KiB each. With a single large buffer, it
 	// would reach the memory limit before the limit on computation.
-	saves := overlay(t, os.DirFS("testdata/correct"))
+	saves := overlay(t, os.DirFS("../../testdata/correct"))
 	persist := saves["raft/persist.go"]
 	persist.Data = []byte(strings.Replace(string(persist.Data), "\trf.persister.Save(w.Bytes(), rf.snapshot)",
 		"\tcopy(padded, w.Bytes())\n\tfor range 32 { rf.persister.Save(padded, rf.snapshot) }", 1) +

@@ -44,7 +44,7 @@ type year struct {
 // readYear parses testdata/years/NAME.txtar.
 func readYear(t *testing.T, name string) *year {
 	t.Helper()
-	archive, err := txtar.ParseFile("testdata/years/" + name + ".txtar")
+	archive, err := txtar.ParseFile("../../testdata/years/" + name + ".txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +92,7 @@ func readYear(t *testing.T, name string) *year {
 // grade.
 func (y *year) writeSolution(t *testing.T) string {
 	t.Helper()
-	solution, err := corpus.Bug{Name: "year", Edits: y.edits}.Apply(os.DirFS("testdata/correct"))
+	solution, err := corpus.Bug{Name: "year", Edits: y.edits}.Apply(os.DirFS("../../testdata/correct"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func (y *year) writeFiles(t *testing.T) string {
 // The correct Raft must pass in every year's version of MIT's repository, and the grader must detect the year.
 func TestEveryYear(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("testdata/years/*.txtar")
+	files, err := filepath.Glob("../../testdata/years/*.txtar")
 	if err != nil || len(files) < 7 {
 		t.Fatal(files, err)
 	}
@@ -196,7 +196,7 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 	t.Parallel()
 	for name, profile := range map[string]string{"2025": "6.5840-2025", "2021": "6.824-2021"} {
 		t.Run(name, func(t *testing.T) {
-			archive, err := txtar.ParseFile("testdata/fresh/" + name + ".txtar")
+			archive, err := txtar.ParseFile("../../testdata/fresh/" + name + ".txtar")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -249,7 +249,7 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 // The grader must detect the same course year whether it is given the root of MIT's repository, the folder src, or the
 // folder of package raft.
 func TestEveryYearFromEveryFolder(t *testing.T) {
-	files, err := filepath.Glob("testdata/years/*.txtar")
+	files, err := filepath.Glob("../../testdata/years/*.txtar")
 	if err != nil || len(files) < 7 {
 		t.Fatal(files, err)
 	}
