@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -109,22 +110,22 @@ func writeBase(t *testing.T, base string) string {
 		return writeOnCorrectRaft(t, base)
 	}
 	if base == "shardkv2024" {
-		return withService(t, "2024", "../shardkv/2024").writeSolution(t)
+		return solutions.WithService(t, "2024", "../shardkv/2024").WriteSolution(t)
 	}
 	if base == "services2025" {
 		return writeServices2025(t)
 	}
 	if year, ok := strings.CutPrefix(base, "kvraft"); ok {
-		return kvraftYear(t, year).writeSolution(t)
+		return solutions.KVRaftYear(t, year).WriteSolution(t)
 	}
 
 	year, ok := strings.CutPrefix(base, "y")
 	if !ok {
 		t.Fatalf("unknown base %q", base)
 	}
-	y := readYear(t, year)
-	y.gradedDir = "."
-	return y.writeSolution(t)
+	y := solutions.ReadYear(t, year)
+	y.GradedDir = "."
+	return y.WriteSolution(t)
 }
 
 // writeOnCorrectRaft writes a lab's skeleton with the Raft of testdata/correct, and returns the folder.

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -29,7 +30,7 @@ func writeServices2025(t *testing.T) string {
 	}
 
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, overlay(t, correctShards2025(t), files)); err != nil {
+	if err := os.CopyFS(dir, solutions.Overlay(t, solutions.Shards2025(t), files)); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -39,7 +40,7 @@ func writeServices2025(t *testing.T) string {
 // of the text `from`.
 func withReplaced(t *testing.T, files fs.FS, name, from, to string) fs.FS {
 	t.Helper()
-	out := overlay(t, files)
+	out := solutions.Overlay(t, files)
 	if out[name] == nil || !strings.Contains(string(out[name].Data), from) {
 		t.Fatalf("%s doesn't contain %q", name, from)
 	}
@@ -105,7 +106,7 @@ test(reads, servers = 6, group_size = 3, clients = 1, max_state = 1000)`)},
 // The clients of a lock may take their IDs from a package-level counter instead of choosing random IDs.
 func TestLeasesNumberedByCounter(t *testing.T) {
 	t.Parallel()
-	files := withReplaced(t, correctKV(t), "lock/lock.go", "fmt.Sprint(rand.Int63())}\n}",
+	files := withReplaced(t, solutions.KV(t), "lock/lock.go", "fmt.Sprint(rand.Int63())}\n}",
 		"next()}\n}\n\nvar handles, _ = 0, rand.Int\n\nfunc next() string { handles++; return fmt.Sprint(handles) }")
 	checkAllPass(t, grade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Parts: []string{"lock"}, Seeds: 1}))
 }
@@ -131,7 +132,7 @@ test(third, servers = 6, group_size = 3, clients = 3)`)},
 // server applies its first entry twice although no request was refused, so it must fail.
 func TestWriteAppliedTwiceFails(t *testing.T) {
 	const apply = "value := rsm.sm.DoOp(op.Req)"
-	files := withReplaced(t, correctShards2025(t), "src/kvraft1/rsm/rsm.go", apply,
+	files := withReplaced(t, solutions.Shards2025(t), "src/kvraft1/rsm/rsm.go", apply,
 		"if msg.CommandIndex == 1 { rsm.sm.DoOp(op.Req) }\n"+apply)
 	checkFailsWith(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("^rsm/basic$")},
 		"Submit returned a wrong count")
@@ -144,7 +145,7 @@ func TestSlowClerkIsNoLabError(t *testing.T) {
 	const head = "func MakeClerk(clnt *tester.Clnt, server string) kvtest.IKVClerk {"
 	withDelay := func(wait string) setup {
 		return setup{
-			Dir: ".", Files: withReplaced(t, correctLock(t), "kvsrv1/client.go", head, head+wait),
+			Dir: ".", Files: withReplaced(t, solutions.Lock(t), "kvsrv1/client.go", head, head+wait),
 			Lab: fstest.MapFS{
 				"lab.star": {Data: []byte(`lab(name = "own", extends = "kvsrv", parts = ["p.star"])`)},
 				"p.star": {
@@ -185,7 +186,7 @@ func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
 			"kvraft1/server.go", "kvsrv1",
 		},
 		"a mistake in the adapter": {
-			setup{Dir: ".", Files: correctLock(t), Lab: withReplaced(t, lock, "adapter/2025.go.txt", "e.Clnt(), ", "")},
+			setup{Dir: ".", Files: solutions.Lock(t), Lab: withReplaced(t, lock, "adapter/2025.go.txt", "e.Clnt(), ", "")},
 			"not enough arguments in call to kvsrv.MakeClerk", "wrong signature",
 		},
 	} {

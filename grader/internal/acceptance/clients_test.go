@@ -8,6 +8,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/internal/lab/script"
 )
 
@@ -26,7 +27,7 @@ func clientLab(body string) fstest.MapFS {
 // they got there.
 func TestAClientDoesOneThingAfterTheOther(t *testing.T) {
 	t.Parallel()
-	files := correctKV(t)
+	files := solutions.KV(t)
 	for name, x := range map[string]struct{ body, property, message string }{
 		"in order": {`
 for i in range(5):
@@ -72,7 +73,7 @@ c.sleep(9 * s)`, "Client Progress", `client 0's Append("a", "y") has not returne
 // A test that overlaps two operations of one clerk still runs, but the result tells the lab's author.
 func TestOverlappingOperationsAreAMistakeOfTheLab(t *testing.T) {
 	t.Parallel()
-	files := correctKV(t)
+	files := solutions.KV(t)
 	const begin = "c.get(0, 'a')\nfirst = c.spawn(c.get, 0, 'a')\nc.sleep(1 * us)\n"
 	const overlap = `p.star:6: the test t calls Get("b") on client 0, whose Get("a") has not returned`
 	for name, x := range map[string]struct{ body, want string }{
@@ -105,7 +106,7 @@ func TestOverlappingOperationsAreAMistakeOfTheLab(t *testing.T) {
 // as a failure of the student's code.
 func TestAClientThatIsNotUpIsAMistakeOfTheTest(t *testing.T) {
 	t.Parallel()
-	files := correctKV(t)
+	files := solutions.KV(t)
 	for _, body := range []string{
 		"c.append(0, \"a\", \"x\", wait = False)\nc.get(0, \"a\", within = 1)",
 		`c.get(2, "a")`,

@@ -14,6 +14,7 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -149,7 +150,7 @@ func TestLayouts(t *testing.T) {
 }
 
 func TestSecondLockPackageIsIgnored(t *testing.T) {
-	files := overlay(t, checkout("services2025")(t), fstest.MapFS{
+	files := solutions.Overlay(t, checkout("services2025")(t), fstest.MapFS{
 		"src/shardkv1/kvsrv1/lock/lock.go": {Data: []byte("package lock")},
 	})
 	tree, err := submission.Prepare(submission.Source{Files: files, Lab: labNamed(t, "kvlock").Submission()})
@@ -162,7 +163,7 @@ func TestSecondLockPackageIsIgnored(t *testing.T) {
 }
 
 func TestGivenFilesChangeTheLabHash(t *testing.T) {
-	changed := overlay(t, otherCourse, fstest.MapFS{"given/rpc/more.go": {Data: []byte("package rpc")}})
+	changed := solutions.Overlay(t, otherCourse, fstest.MapFS{"given/rpc/more.go": {Data: []byte("package rpc")}})
 	if (setup{Lab: changed}).lab(t).Hash == (setup{Lab: otherCourse}).lab(t).Hash {
 		t.Error("the hash is the same")
 	}

@@ -10,7 +10,7 @@
 //   - A fixture is a correct, unfinished or buggy program with a row in the table of verdicts, testdata/verdicts.txt.
 //     programs_test.go lists all fixtures.
 //   - A case is a program in testdata/cases that was written for a particular Go test. It needs no row in the table.
-//   - A checkout is a copy of the repository of MIT's course, in the layout of one course year (years_test.go).
+//   - A checkout is a copy of the repository of MIT's course, in the layout of one course year (package solutions).
 //
 // Most Go tests fill in the struct `setup` (setup_test.go) with a program, a lab, and the lab's tests to run. Compiling
 // a program is slow, so -short skips every test that does it. Package tier describes which cases run when.
@@ -21,7 +21,7 @@
 // The central test is TestVerdicts (verdicts_test.go). It checks that correct programs pass and that planted bugs are
 // found. The correct programs have many different designs, because a false positive is the worst mistake that a grader
 // can make. A bug's row names the test and the seed that find the bug, so checking the row takes a single run.
-// TestRunsArePinned (pins_test.go) runs even with -short, and tells when that table must be repeated.
+// TestRunsArePinned (package pinned) runs even with -short, and tells when that table must be repeated.
 //
 // An explanation must also be true. statements_test.go checks the events and the evidence in a report, and
 // sentences_test.go checks the cause. Both read the simulator's trace themselves, and don't call the code that wrote

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 )
 
 // A Put that is given up loses points only where MIT's tests can fail it too. The table has the impatient clerk in a
@@ -26,7 +28,7 @@ func TestPutThatIsGivenUpMayGetOnlyAdvice(t *testing.T) {
 
 	for name, files := range map[string]source{
 		"impatient, in our skeleton": givesUpAfter(skeleton, "1.5"),
-		"patient, in a checkout":     givesUpAfter(correctShards2025, "3"),
+		"patient, in a checkout":     givesUpAfter(solutions.Shards2025, "3"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, res := gradeTest(t, files, "shardkv", "shards/sweep_clerk")
@@ -44,7 +46,7 @@ func TestPutThatIsGivenUpMayGetOnlyAdvice(t *testing.T) {
 // This clerk asks each server only once. The earlier rounds of shards/answers would catch it too, so they are left out.
 func TestPutMustOutlastTheElectionAfterACrash(t *testing.T) {
 	t.Parallel()
-	hasty := source(correctShards2025).with(
+	hasty := source(solutions.Shards2025).with(
 		`ck\.ask\(3, "KVServer\.Put"`, `ck.ask(1, "KVServer.Put"`,
 		`maybe = maybe \|\| again\n`, "${0}if again && err == rpc.ErrWrongGroup { return rpc.ErrMaybe }\n")
 	lab := source(func(t *testing.T) fs.FS { return labNamed(t, "shardkv").Files() }).

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -37,7 +38,7 @@ func TestABugFailsOnlyTheCourseTestsThatCheckIt(t *testing.T) {
 			"rsm/concurrent", "rsm/lossy"},
 		// In a checkout of 2020, controller/multi misses this bug too.
 		{"the order of a map assigns the shards", "shardkv",
-			source(correctShards).with(`sort\.Ints\(gids\)`, "_ = sort.Ints"),
+			source(solutions.Shards2024).with(`sort\.Ints\(gids\)`, "_ = sort.Ints"),
 			"controller/minimal", "controller/concurrent"},
 		{"Acquire does nothing", "kvlock",
 			source(correctLock2026).withBody("lock", "Lock.Acquire", ""),

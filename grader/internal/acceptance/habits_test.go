@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/sim"
@@ -186,7 +187,7 @@ func TestKillAtACrashChangesNeitherTheScheduleNorTheBudget(t *testing.T) {
 // MIT's tests shut down a group that has left, but hardly ever while a replaced controller still needs it.
 func TestAControllerThatAsksADepartedGroupGetsAdvice(t *testing.T) {
 	t.Parallel()
-	for want, files := range []source{correctShards2025, fromCase("controller-asks-a-departed-group")} {
+	for want, files := range []source{solutions.Shards2025, fromCase("controller-asks-a-departed-group")} {
 		p := setup{Dir: ".", Files: files(t), Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
 		out, err := p.Run(t.Context(), grader.Run{Part: "fencing", Test: "sweep_late", Seed: 1})
 		if err != nil {

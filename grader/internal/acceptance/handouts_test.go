@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
@@ -52,10 +53,10 @@ func TestHandoutsStateEveryLimit(t *testing.T) {
 		pages string // a glob pattern for the handouts
 	}{
 		{"raft", nil, "labs/raft/handout/*.md"},
-		{"kv", correctKV, "labs/kv/handout/*.md"},
-		{"lock", correctKV, "labs/lock/handout/*.md"},
-		{"kvlock", correctLock, "labs/kvlock/handout/*.md"},
-		{"shardkv", correctShards2025, "labs/shardkv/handout/*.md"},
+		{"kv", solutions.KV, "labs/kv/handout/*.md"},
+		{"lock", solutions.KV, "labs/lock/handout/*.md"},
+		{"kvlock", solutions.Lock, "labs/kvlock/handout/*.md"},
+		{"shardkv", solutions.Shards2025, "labs/shardkv/handout/*.md"},
 		{"kvraft", checkout("kvraft2025"), "docs/students/mit-tests.md"},
 	} {
 		t.Run(c.lab, func(t *testing.T) {

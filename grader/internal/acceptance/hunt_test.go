@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/lab/hunt"
@@ -172,11 +173,20 @@ func TestHuntIsSilent(t *testing.T) {
 		{what: "the core"},
 		{what: "a Raft", dir: "../../testdata/correct"},
 		{what: "an actor", dir: "../../testdata/variants/actor"},
-		{what: "a service", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files()},
-		{what: "a service on the core", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files(), onReference: true},
-		{what: "a lock", dir: ".", files: correctKV(t), lab: labNamed(t, "lock").Files()},
-		{what: "the course's, 2024", dir: kvraftYear(t, "2024").writeSolution(t), lab: labNamed(t, "kvraft").Files()},
-		{what: "the course's, 2025", dir: kvraftYear(t, "2025").writeSolution(t), lab: labNamed(t, "kvraft").Files()},
+		{what: "a service", dir: ".", files: solutions.KV(t), lab: labNamed(t, "kv").Files()},
+		{
+			what: "a service on the core",
+			dir:  ".", files: solutions.KV(t), lab: labNamed(t, "kv").Files(), onReference: true,
+		},
+		{what: "a lock", dir: ".", files: solutions.KV(t), lab: labNamed(t, "lock").Files()},
+		{
+			what: "the course's, 2024",
+			dir:  solutions.KVRaftYear(t, "2024").WriteSolution(t), lab: labNamed(t, "kvraft").Files(),
+		},
+		{
+			what: "the course's, 2025",
+			dir:  solutions.KVRaftYear(t, "2025").WriteSolution(t), lab: labNamed(t, "kvraft").Files(),
+		},
 	}
 
 	for _, x := range servers {

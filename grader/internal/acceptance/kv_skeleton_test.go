@@ -12,6 +12,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
@@ -25,27 +26,7 @@ func overlaySkeleton(t *testing.T, lab fs.FS, folders ...fs.FS) fs.FS {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return overlay(t, append([]fs.FS{skeleton}, folders...)...)
-}
-
-// overlay merges folders into a new file system. If several folders contain the same file, the last one wins.
-func overlay(t *testing.T, folders ...fs.FS) fstest.MapFS {
-	t.Helper()
-	out := fstest.MapFS{}
-	for _, files := range folders {
-		err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
-			if err != nil || d.IsDir() {
-				return err
-			}
-			data, err := fs.ReadFile(files, name)
-			out[name] = &fstest.MapFile{Data: data, Mode: 0o444}
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	return out
+	return solutions.Overlay(t, append([]fs.FS{skeleton}, folders...)...)
 }
 
 // A lab's starter code gets no points, and its first failure tells a beginner what to write next: first Raft, then the
@@ -216,7 +197,7 @@ func TestALockWithoutFencingLosesAWrite(t *testing.T) {
 	if i < 0 {
 		t.Fatal("the corpus has no bug lock-without-fencing")
 	}
-	files, err := bugs[i].Apply(correctKV(t))
+	files, err := bugs[i].Apply(solutions.KV(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,73 +11,11 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"golang.org/x/tools/txtar"
-
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/internal/check"
-	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
-
-// withService returns a copy of MIT's repository for the course year `name`, such as "2024". The copy gets a correct
-// Raft and the files of testdata/kvraft/SERVICE.txtar.
-func withService(t *testing.T, name, service string) *year {
-	t.Helper()
-	y := readYear(t, name)
-	y.gradedDir = "."
-	archive, err := txtar.ParseFile("../../testdata/kvraft/" + service + ".txtar")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range archive.Files {
-		y.files[f.Name] = f.Data
-		if name == "2022" {
-			// In 2022, MIT's Go module was still called 6.824.
-			y.files[f.Name] = []byte(strings.ReplaceAll(string(f.Data), `"6.5840/`, `"6.824/`))
-		}
-	}
-	return y
-}
-
-// kvraftYear returns a copy of MIT's repository for the given year, with a correct Raft and a correct key/value
-// service.
-func kvraftYear(t *testing.T, year string) *year {
-	t.Helper()
-	// testdata has services for 2024 and 2025. The other years are derived from these two.
-	y := withService(t, year, map[string]string{"2022": "2024", "2024": "2024", "2025": "2025", "2026": "2025"}[year])
-	if year == "2022" {
-		// In 2022, the service calls CondInstallSnapshot before it installs a snapshot.
-		server := "src/kvraft/server.go"
-		y.files[server] = []byte(strings.Replace(string(y.files[server]), "if msg.SnapshotValid && msg.SnapshotIndex > kv.applied {",
-			"if msg.SnapshotValid && kv.rf.CondInstallSnapshot(msg.SnapshotTerm, msg.SnapshotIndex, msg.Snapshot) {", 1))
-	}
-
-	if year == "2025" {
-		// In 2025, the rsm learns of Kill when Raft closes applyCh.
-		const applier = "func (rf *Raft) applier() {\n"
-		y.edits = append(y.edits, corpus.Edit{
-			File: "raft/apply.go", Old: applier, New: applier + "\tdefer close(rf.applyCh)\n",
-		})
-	}
-
-	if year == "2026" {
-		// In 2026, each server is a process that calls NewServer, and tester.IService is no longer used.
-		server := "src/kvraft1/server.go"
-		y.files[server] = []byte(strings.ReplaceAll(string(y.files[server]), "[]tester.IService", "[]any") + `
-// NewServer is called by the server's process.
-func NewServer(tc *tester.TesterClnt, ends []*labrpc.ClientEnd, grp tester.Tgid, srv int, persister *tester.Persister) []any {
-	return StartKVServer(ends, Gid, srv, persister, tester.MaxRaftState)
-}
-`)
-		y.files["src/kvraft1/client.go"] = []byte(string(y.files["src/kvraft1/client.go"]) + `
-// Leader returns the server that has answered last.
-func (ck *Clerk) Leader() int { return ck.leader }
-`)
-		y.files["src/kvraft1/test.go"] = append(y.files["src/kvraft1/test.go"],
-			"\n// Gid is the group.\nconst Gid = tester.GRP0\n"...)
-	}
-	return y
-}
 
 // The correct service of each course year passes, and the result uses that year's names for the parts, such as "4A".
 func TestCourseServicePasses(t *testing.T) {
@@ -89,7 +27,7 @@ func TestCourseServicePasses(t *testing.T) {
 		"2026": {"rsm": "4A", "service": "4B", "snapshots": "4C"},
 	} {
 		t.Run(year, func(t *testing.T) {
-			o := setup{Dir: kvraftYear(t, year).writeSolution(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
+			o := setup{Dir: solutions.KVRaftYear(t, year).WriteSolution(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
 			o.Match = regexp.MustCompile("^(rsm/basic|service/one_key|snapshots/install)$")
 			r := grade(t, o)
 			checkAllPass(t, r)
@@ -316,7 +254,7 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 	} {
 		t.Run(year, func(t *testing.T) {
 			r := grade(t, setup{
-				Dir: withService(t, year, "fresh-"+year).writeSolution(t), Lab: labNamed(t, "kvraft").Files(),
+				Dir: solutions.WithService(t, year, "fresh-"+year).WriteSolution(t), Lab: labNamed(t, "kvraft").Files(),
 				Seeds: 1,
 			})
 			if r.Max < 80 {

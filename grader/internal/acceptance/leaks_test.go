@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
 	"github.com/raftlab/raftlab/grader/explain/view"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 )
 
 // causeOfRule returns the first cause of advice that has the given rule, or nil.
@@ -59,7 +60,7 @@ func TestAdviceNamesOnlyTheGoroutinesThatLeak(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			files := source(correctKV).with(
+			files := source(solutions.KV).with(
 				`\*reply = <-w\.ch`, harmless+strings.Replace(timeout, "CAPACITY", c.capacity, 1),
 				`"bytes"\n\t"sync"\n\n\t"raftlab.example/lab/kvapi"`, "$0\n\t\"time\"")
 			p := setup{Dir: ".", Files: files(t), Lab: labNamed(t, "kv").Files()}.mustBuild(t)

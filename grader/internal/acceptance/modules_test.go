@@ -12,6 +12,8 @@ import (
 	"testing/fstest"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 )
 
 // withModules returns the correct server, plus the vendored Go modules in testdata/modules.txtar.
@@ -25,7 +27,7 @@ func withModules(t *testing.T) fstest.MapFS {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return overlay(t, os.DirFS("../../testdata/correct"), files)
+	return solutions.Overlay(t, os.DirFS("../../testdata/correct"), files)
 }
 
 // addModuleFiles adds the given number of packages to the vendored module example.com/note, and makes the module

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -90,7 +91,7 @@ func TestServiceReportsClaimOnlyWhatIsProven(t *testing.T) {
 		return overlaySkeleton(t, labNamed(t, "shardkv").Files(), fixtureOrCase(t, "history-rival-compares-numbers"))
 	}
 	onBrokenRaft := func(t *testing.T) fs.FS {
-		return overlay(t, programNamed(t, "bugs/append-not-saved"), os.DirFS("../../testdata/correct-kv"))
+		return solutions.Overlay(t, programNamed(t, "bugs/append-not-saved"), os.DirFS("../../testdata/correct-kv"))
 	}
 	twoMistakes := checkout("kvraft2025").with(
 		`case !ok && r.Version > 0:\s+.*\s+case e.Version`, "case ok && e.Version",

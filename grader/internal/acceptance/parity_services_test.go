@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
@@ -27,7 +28,7 @@ func (b counterpartBug) row() string { return "bugs-" + b.lab + "/" + b.name }
 
 func counterpartBugs() []counterpartBug {
 	noLeader := checkout("kvraft2026").with(`int \{ return ck\.leader \}`, "int { return -1 }")
-	sleeps := source(correctLock).with(`args := rpc\.PutArgs`, "time.Sleep(10 * time.Millisecond); $0")
+	sleeps := source(solutions.Lock).with(`args := rpc\.PutArgs`, "time.Sleep(10 * time.Millisecond); $0")
 
 	return []counterpartBug{
 		{"kvraft", "2024-a-clerk-follows-a-leaders-number", fromCase("kv-follows-leaders-number"),
@@ -61,7 +62,7 @@ func serviceParityPrograms() []fixture {
 
 	list := []fixture{
 		{name: "designs/kvraft-starts-at-first-server", lab: "kvraft", files: fromCase("kv-starts-at-first-server")},
-		{name: "designs/kvsrv-2025-logs-keys", lab: "kvsrv", files: loggingKeys(correctLock)},
+		{name: "designs/kvsrv-2025-logs-keys", lab: "kvsrv", files: loggingKeys(solutions.Lock)},
 		{name: "designs/kvsrv-2026-keeps-recent-values", lab: "kvsrv", files: recentValues},
 	}
 	for _, b := range counterpartBugs() {

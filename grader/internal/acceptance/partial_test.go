@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 )
 
 // Each adapter of a partial program builds, and runs the tests that need none of the broken package.
@@ -20,21 +21,21 @@ func TestPartsNeedOnlyTheirOwnPackages(t *testing.T) {
 	)
 	for _, c := range []struct {
 		lab, year      string
-		checkout       func(*testing.T, string) *year
+		checkout       func(*testing.T, string) *solutions.Year
 		folder, source string
 		passes, needs  string // a test that can run, and one that needs the broken package
 	}{
-		{"kvraft", "2025", kvraftYear, "kvraft1", typeError, "rsm_snapshots/snapshot", "service/basic"},
-		{"kvraft", "2026", kvraftYear, "kvraft1", refused, "rsm/basic", "snapshots/install"},
+		{"kvraft", "2025", solutions.KVRaftYear, "kvraft1", typeError, "rsm_snapshots/snapshot", "service/basic"},
+		{"kvraft", "2026", solutions.KVRaftYear, "kvraft1", refused, "rsm/basic", "snapshots/install"},
 		{"shardkv", "2020", shardmasterYear, "shardkv", syntaxError, "controller/basic", "shards/join_leave"},
 		{"shardkv", "2024", shardctrlerYear, "shardkv", typeError, "controller/basic", "controller/static"},
 	} {
 		t.Run(c.lab+"-"+c.year, func(t *testing.T) {
 			y := c.checkout(t, c.year)
 			broken := "src/" + c.folder + "/half.go"
-			y.files[broken] = []byte("package " + c.lab + "\n\n" + c.source + "\n")
+			y.Files[broken] = []byte("package " + c.lab + "\n\n" + c.source + "\n")
 			res := grade(t, setup{
-				Dir: y.writeSolution(t), Lab: labNamed(t, c.lab).Files(), Seeds: 1,
+				Dir: y.WriteSolution(t), Lab: labNamed(t, c.lab).Files(), Seeds: 1,
 				Match: regexp.MustCompile("^(" + c.passes + "|" + c.needs + ")$"),
 			})
 
@@ -58,16 +59,18 @@ func TestPartsNeedOnlyTheirOwnPackages(t *testing.T) {
 	}
 }
 
-func shardctrlerYear(t *testing.T, name string) *year { return withService(t, name, "../shardkv/2024") }
+func shardctrlerYear(t *testing.T, name string) *solutions.Year {
+	return solutions.WithService(t, name, "../shardkv/2024")
+}
 
 // shardmasterYear gives the service of 2024 the names and the imports of 2020.
-func shardmasterYear(t *testing.T, name string) *year {
+func shardmasterYear(t *testing.T, name string) *solutions.Year {
 	y := shardctrlerYear(t, name)
 	rename := strings.NewReplacer("shardctrler", "shardmaster", "ShardCtrler", "ShardMaster", `"6.5840/`, `"../`).Replace
 	files := map[string][]byte{}
-	for file, data := range y.files {
+	for file, data := range y.Files {
 		files[rename(file)] = []byte(rename(string(data)))
 	}
-	y.files = files
+	y.Files = files
 	return y
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/internal/check"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
@@ -62,11 +63,6 @@ func mit2025(t *testing.T) fs.FS {
 	return testkit.MIT2025(t, os.DirFS("../../testdata/correct"))
 }
 
-// correctKV returns the correct Raft together with the correct key/value service and lock.
-func correctKV(t *testing.T) fs.FS {
-	return overlay(t, os.DirFS("../../testdata/correct"), os.DirFS("../../testdata/correct-kv"))
-}
-
 // etcd returns a server that adapts go.etcd.io/raft to the lab's interface. It downloads that module if necessary.
 func etcd(t *testing.T) fs.FS {
 	cmd := exec.Command("go", "mod", "download")
@@ -83,7 +79,7 @@ func etcd(t *testing.T) fs.FS {
 // matched text.
 func (s source) with(pairs ...string) source {
 	return func(t *testing.T) fs.FS {
-		files := overlay(t, s(t))
+		files := solutions.Overlay(t, s(t))
 		for pair := range slices.Chunk(pairs, 2) {
 			old := regexp.MustCompile(pair[0])
 			found := false
@@ -130,14 +126,14 @@ func correctPrograms(t *testing.T) []fixture {
 		{name: "correct/raft-mit2025", lab: "raft", files: mit2025},
 		{name: "correct/raft-ruler", lab: "raft", files: folder("ruler/server")},
 		{name: "correct/raft-loop", lab: "raft", files: folder("ruler/loop-server")},
-		{name: "correct/kv", lab: "kv", files: correctKV},
-		{name: "correct/lock", lab: "lock", files: correctKV},
-		{name: "correct/kvsrv", lab: "kvsrv", files: correctLock},
-		{name: "correct/kvlock", lab: "kvlock", files: correctLock},
+		{name: "correct/kv", lab: "kv", files: solutions.KV},
+		{name: "correct/lock", lab: "lock", files: solutions.KV},
+		{name: "correct/kvsrv", lab: "kvsrv", files: solutions.Lock},
+		{name: "correct/kvlock", lab: "kvlock", files: solutions.Lock},
 		{name: "correct/kvsrv-2026", lab: "kvsrv", files: correctLock2026},
 		{name: "correct/kvlock-2026", lab: "kvlock", files: correctLock2026},
-		{name: "correct/shardkv-2024", lab: "shardkv", files: correctShards},
-		{name: "correct/shardkv-2025", lab: "shardkv", files: correctShards2025},
+		{name: "correct/shardkv-2024", lab: "shardkv", files: solutions.Shards2024},
+		{name: "correct/shardkv-2025", lab: "shardkv", files: solutions.Shards2025},
 		{name: "correct/shardkv-2026", lab: "shardkv", files: correctShards2026},
 		{name: "designs/shardkv-retiring-controller", lab: "shardkv", files: retiringController},
 		{name: "designs/etcd", lab: "raft", files: etcd},
@@ -213,7 +209,7 @@ func (f fixture) withPassingTests(tests ...string) fixture {
 
 func unfinishedServices() []fixture {
 	noSnapshots := []string{`\w+\.maxraftstate > 0`, "false"}
-	kv := source(correctKV).with(noSnapshots...)
+	kv := source(solutions.KV).with(noSnapshots...)
 
 	// This service has no timeouts, doesn't detect duplicate requests, and doesn't check which command was committed
 	// at the index that Start returned.
@@ -223,15 +219,16 @@ func unfinishedServices() []fixture {
 		`if w\.op\.Client != .*`, "if false {")
 
 	// This clerk waits an hour before a retry, so it effectively sends each request once.
-	noRetries := source(correctLock).with(`time\.Sleep\(100 \* time\.Millisecond\)`, "time.Sleep(time.Hour)")
+	noRetries := source(solutions.Lock).with(`time\.Sleep\(100 \* time\.Millisecond\)`, "time.Sleep(time.Hour)")
 	kvraft := checkout("kvraft2025").with(noSnapshots...)
 
 	// These replica groups follow the configurations, but start each newly assigned shard empty instead of fetching
 	// its data.
-	emptyShards := source(correctShards).with(`if before == 0 && gid == kv\.gid`, "if before != kv.gid && gid == kv.gid")
+	emptyShards := source(solutions.Shards2024).with(
+		`if before == 0 && gid == kv\.gid`, "if before != kv.gid && gid == kv.gid")
 
 	// This service has no protection against outdated or concurrent controllers.
-	noFencing := source(correctShards2025).with(
+	noFencing := source(solutions.Shards2025).with(
 		`if r\.Num < s\.Num \{`, "if false {",
 		`ck\.HasLeft != nil`, "false",
 		`sck\.Put\(changeTo\(next\.Num\), next\.String\(\), 0\)`,
@@ -241,7 +238,7 @@ func unfinishedServices() []fixture {
 	return []fixture{
 		unfinishedFixture("kv", trusting, "faults", "snapshots"),
 		unfinishedFixture("kv", kv, "snapshots"),
-		unfinishedFixture("lock", source(correctKV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
+		unfinishedFixture("lock", source(solutions.KV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
 		unfinishedFixture("kvsrv", noRetries, "faults"),
 		unfinishedFixture("kvlock", noRetries, "loss"),
 		unfinishedFixture("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots").
@@ -251,7 +248,7 @@ func unfinishedServices() []fixture {
 		unfinishedFixture("kvraft-2025", kvraft, "rsm_snapshots", "snapshots").
 			withPassingTests("snapshots/install", "snapshots/speed"),
 		unfinishedFixture("shardkv-2024", emptyShards, "shards"),
-		unfinishedFixture("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""),
+		unfinishedFixture("shardkv-2025", source(solutions.Shards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""),
 			"shards", "recovery", "fencing").
 			withPassingTests("shards/init_query", "shards/one_group", "shards/groups_down", "shards/answers",
 				"fencing/rivals", "fencing/rivals_unreliable"),
@@ -315,9 +312,9 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		{"bugs-actor", folder("variants/actor")},
 		{"ruler/a", folder("ruler/server")},
 		{"ruler/loop", folder("ruler/loop-server")},
-		{"bugs-kv", correctKV},
-		{"bugs-kvlock", correctLock},
-		{"bugs-shardkv", correctShards},
+		{"bugs-kv", solutions.KV},
+		{"bugs-kvlock", solutions.Lock},
+		{"bugs-shardkv", solutions.Shards2024},
 	}
 	for _, name := range namesIn(t, "bugs-in") {
 		sets = append(sets, bugSet{"bugs-in/" + name, design(name)})
@@ -329,7 +326,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 			base := set.base
 			// MIT introduced the folder shardkv1 in 2025, so a bug that edits this folder needs the solution of 2025.
 			if strings.HasPrefix(b.Edits[0].File, "src/shardkv1/") {
-				base = correctShards2025
+				base = solutions.Shards2025
 			}
 			files := base.withBug(b)
 
@@ -355,9 +352,9 @@ func plantedBugs(t *testing.T) (list []fixture) {
 	list = append(list, rsmBugs()...)
 	for _, b := range courseBugs {
 		files := func(t *testing.T) fs.FS {
-			y := kvraftYear(t, b.year)
-			y.edit(t, b.edits)
-			return os.DirFS(y.writeSolution(t))
+			y := solutions.KVRaftYear(t, b.year)
+			y.Edit(t, b.edits)
+			return os.DirFS(y.WriteSolution(t))
 		}
 		name := "bugs-kvraft/" + b.year + "-" + strings.ReplaceAll(b.name, " ", "-")
 		bug := &corpus.Bug{Part: b.part, Properties: b.properties}
@@ -379,7 +376,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		{"put-is-sent-twice", "faults", `(return reply.Err\s+\}\s+)time.Sleep.*`, "${1}if again {\nreturn rpc.ErrMaybe\n}"},
 		{"clerk-gives-up", "faults", `(reply.Version, reply.Err\s+\}\s+)time.Sleep.*`, `${1}return "", 0, rpc.ErrNoKey`},
 	} {
-		files := source(correctLock).with(b.old, b.new)
+		files := source(solutions.Lock).with(b.old, b.new)
 		list = append(list, fixture{
 			name: "bugs-kvsrv/" + b.name, lab: "kvsrv", files: files, bug: &corpus.Bug{Part: b.part},
 			expectedProperties: []check.Property{check.Linearizability},

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
@@ -84,7 +85,7 @@ func readRace(t *testing.T, file string) plantedRace {
 }
 
 func (r plantedRace) build(t *testing.T) *grader.Program {
-	base := correctKV
+	base := solutions.KV
 	if r.header["lab"] == "kvraft" {
 		base = checkout("kvraft2024")
 	}
@@ -252,9 +253,9 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 	valid := slices.DeleteFunc(fixtures(t), func(f fixture) bool { return f.bug != nil })
 	for _, year := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		valid = append(valid, fixture{name: "years/" + year, files: func(t *testing.T) fs.FS {
-			y := readYear(t, year)
-			y.gradedDir = "." // use the repository's root, because an fs.FS can't reach its parent folder
-			return os.DirFS(y.writeSolution(t))
+			y := solutions.ReadYear(t, year)
+			y.GradedDir = "." // use the repository's root, because an fs.FS can't reach its parent folder
+			return os.DirFS(y.WriteSolution(t))
 		}})
 	}
 	valid = append(valid, fixture{name: "json-before-the-lock", files: folder("correct").with(

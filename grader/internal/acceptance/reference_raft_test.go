@@ -13,13 +13,14 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/internal/check"
 )
 
 // withoutFolder returns a copy of files without the folder dir.
 func withoutFolder(t *testing.T, files fs.FS, dir string) fstest.MapFS {
 	t.Helper()
-	out := overlay(t, files)
+	out := solutions.Overlay(t, files)
 	maps.DeleteFunc(out, func(p string, _ *fstest.MapFile) bool { return strings.HasPrefix(p, dir+"/") })
 	return out
 }
@@ -27,7 +28,7 @@ func withoutFolder(t *testing.T, files fs.FS, dir string) fstest.MapFS {
 // Correct services pass on the reference Raft, even if the submission contains no Raft.
 func TestCorrectServicePassesOnTheCore(t *testing.T) {
 	t.Parallel()
-	own := withoutFolder(t, correctKV(t), "raft")
+	own := withoutFolder(t, solutions.KV(t), "raft")
 	for lab, files := range map[string]fs.FS{"kv": own, "lock": own, "kvraft": checkout("kvraft2025")(t)} {
 		r := grade(t, setup{
 			Dir: ".", Files: files, Lab: labNamed(t, lab).Files(), OnReference: true, Seeds: 1,
@@ -47,9 +48,9 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 	var was *grader.Result
 	raft := fstest.MapFS{"raft/raft.go": {Data: []byte("package raft // and nothing else\n"), Mode: 0o444}}
 	submissions := []fs.FS{
-		withoutFolder(t, correctKV(t), "raft"),
-		correctKV(t),
-		overlaySkeleton(t, labNamed(t, "kv").Files(), withoutFolder(t, correctKV(t), "raft"), raft),
+		withoutFolder(t, solutions.KV(t), "raft"),
+		solutions.KV(t),
+		overlaySkeleton(t, labNamed(t, "kv").Files(), withoutFolder(t, solutions.KV(t), "raft"), raft),
 	}
 
 	for i, files := range submissions {
@@ -78,7 +79,7 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 // text `old`.
 func editedService(t *testing.T, old, new string) fs.FS {
 	t.Helper()
-	files := withoutFolder(t, correctKV(t), "raft")
+	files := withoutFolder(t, solutions.KV(t), "raft")
 	server := string(files["kv/server.go"].Data)
 	if strings.Count(server, old) != 1 {
 		t.Fatalf("expected once in the server, found %d times: %s", strings.Count(server, old), old)

@@ -2,8 +2,9 @@ package acceptance
 
 import (
 	"regexp"
-	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 )
 
 // A server that works only with a lucky schedule of goroutines must fail. Each of these servers makes one wrong
@@ -76,7 +77,7 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 			if year == "2024" {
 				o.Dir = writeCase(t, "kv-clerk-counter")
 			} else {
-				y := kvraftYear(t, year)
+				y := solutions.KVRaftYear(t, year)
 				edits := clerkCounterEdits
 				if year == "2022" {
 					edits = []string{
@@ -87,24 +88,11 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 						"\tvar b [8]byte\n\trand.Read(b[:])\n\treturn &Clerk{servers: servers, me: int64(binary.LittleEndian.Uint64(b[:]) >> 1)}", "\treturn &Clerk{servers: servers, me: atomic.AddInt64(&clerks, 1)}",
 					}
 				}
-				y.edit(t, edits)
-				o.Dir = y.writeSolution(t)
+				y.Edit(t, edits)
+				o.Dir = y.WriteSolution(t)
 			}
 
 			checkAllPass(t, grade(t, o))
 		})
-	}
-}
-
-// edit replaces text in y.files. Each edit is three strings: a file name, an old text and a new text. The old text
-// must occur exactly once in the file.
-func (y *year) edit(t *testing.T, edits []string) {
-	t.Helper()
-	for i := 0; i < len(edits); i += 3 {
-		text := string(y.files[edits[i]])
-		if n := strings.Count(text, edits[i+1]); n != 1 {
-			t.Fatalf("%s: expected once, found %d times: %s", edits[i], n, edits[i+1])
-		}
-		y.files[edits[i]] = []byte(strings.Replace(text, edits[i+1], edits[i+2], 1))
 	}
 }

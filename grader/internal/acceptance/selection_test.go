@@ -19,25 +19,6 @@ import (
 var testsFlag = flag.String("tests", "",
 	"narrow the table to the tests whose part/test or lab/part/test matches this `regexp`")
 
-// demandingTests lists the tests that the sample runs on the valid programs of the two slow labs, where one seed of all
-// tests takes up to a minute. These tests limit time or space, or combine many faults, so they are the most likely to
-// reject a valid design. The sample runs all tests of the other labs.
-var demandingTests = map[string][]string{
-	"kvraft": {
-		"rsm/leader_partition", "rsm/shutdown", "rsm/crash", "rsm/lossy", "service/speed", "service/one_partition",
-		"service/old_leader", "rsm_snapshots/snapshot", "snapshots/install", "snapshots/recover_partition",
-		"rsm_snapshots/bursts", "snapshots/walk",
-	},
-	"shardkv": {
-		"shards/walk", "shards/interrupted",
-		// until 2024
-		"controller/concurrent", "shards/crashes", "shards/unreliable", "challenges/delete", "challenges/partial",
-		// since 2025
-		"shards/many_clerks_unreliable", "recovery/group_down", "recovery/sweep_leave", "fencing/rivals_unreliable",
-		"fencing/replaced_unreliable", "fencing/sweep_late", "challenges/stuck_change",
-	},
-}
-
 // gradedInFull lists the programs that the sample grades with all tests and seeds, so that it also checks exact points.
 var gradedInFull = []string{
 	"correct/raft", "correct/shardkv-2024", "stages/raft-before-compaction", "stages/kvsrv-before-faults",
@@ -133,7 +114,8 @@ func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 			break
 		}
 		name := run.Part + "/" + run.Test
-		if demanding := demandingTests[f.lab]; n.quick && demanding != nil && !slices.Contains(demanding, name) {
+		demanding := verdicts.DemandingTests[f.lab]
+		if n.quick && demanding != nil && !slices.Contains(demanding, name) {
 			continue
 		}
 		if slices.Contains(n.tests[f.lab], name) {
@@ -142,7 +124,7 @@ func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 	}
 
 	spec := wholeSpec()
-	spec.Match = regexp.MustCompile(anyOf(slices.Compact(names)))
+	spec.Match = regexp.MustCompile(verdicts.AnyOf(slices.Compact(names)))
 	if n.quick {
 		spec.Seeds = 1
 	}
@@ -158,7 +140,7 @@ func (n *selection) check(t *testing.T, f fixture, p *grader.Program, row verdic
 	all := runsOf(t, p, wholeSpec())
 	spec, ok := n.spec(f, all)
 	if !ok && n.quick {
-		t.Fatal("the sample runs no test of this program. Extend demandingTests or gradedInFull")
+		t.Fatal("the sample runs no test of this program. Extend verdicts.DemandingTests or gradedInFull")
 	}
 	if !ok {
 		t.Log("the program has none of the selected tests")
@@ -179,7 +161,7 @@ func (n *selection) check(t *testing.T, f fixture, p *grader.Program, row verdic
 
 func TestSampleNamesOnlyExistingTestsAndPrograms(t *testing.T) {
 	exists := newSelection(t, "", true).allTests
-	for lab, tests := range demandingTests {
+	for lab, tests := range verdicts.DemandingTests {
 		for _, test := range tests {
 			if !exists[lab+"/"+test] {
 				t.Errorf("the lab %s has no test %s", lab, test)

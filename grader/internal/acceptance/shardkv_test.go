@@ -11,29 +11,15 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/tools/txtar"
-
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 )
 
-// correctShards returns a copy of MIT's 2024 repository with a correct sharded service.
-func correctShards(t *testing.T) fs.FS {
-	t.Helper()
-	return os.DirFS(withService(t, "2024", "../shardkv/2024").writeSolution(t))
-}
-
-// correctShards2025 returns a copy of MIT's 2025 repository with a correct sharded service. Since that year, the
-// controller is a client that moves the shards between the groups.
-func correctShards2025(t *testing.T) fs.FS {
-	t.Helper()
-	return withShards2025(t, kvraftYear(t, "2025"))
-}
-
-// correctShards2026 is like correctShards2025, but has the function signatures of 2026. It adds the methods Leader and
-// GetClerk, which that year's tests use to find a group's leader.
+// correctShards2026 is like solutions.Shards2025, but has the function signatures of 2026. It adds the methods
+// Leader and GetClerk, which that year's tests use to find a group's leader.
 func correctShards2026(t *testing.T) fs.FS {
 	t.Helper()
-	base := source(func(t *testing.T) fs.FS { return withShards2025(t, kvraftYear(t, "2026")) })
+	base := source(func(t *testing.T) fs.FS { return solutions.WithShards2025(t, solutions.KVRaftYear(t, "2026")) })
 	return base.with(
 		`func StartKVServer\(ends`, "func StartKVServer(tc *tester.TesterClnt, ends",
 		`\[\]tester\.IService`, "[]any",
@@ -49,29 +35,11 @@ $0`)(t)
 // retiringController returns a correct sharded service with an unusual design: a controller that loses a race against
 // another controller makes no more changes.
 func retiringController(t *testing.T) fs.FS {
-	return source(correctShards2025).with(
+	return source(solutions.Shards2025).with(
 		`type ShardCtrler struct \{`, "$0\n\tretired bool",
 		`&ShardCtrler\{clnt,`, "&ShardCtrler{false, clnt,",
 		`if sck\.Query\(\)\.Num\+1 == next\.Num \{\s+(sck\.Put.*)`,
 		"sck.retired = sck.retired || sck.Query().Num+1 != next.Num || $1 == rpc.ErrVersion\n\tif !sck.retired {")(t)
-}
-
-// withShards2025 adds correct solutions for two of the 2025 labs, kvsrv and shardkv, to y, a copy of MIT's repository.
-// It returns the whole repository.
-func withShards2025(t *testing.T, y *year) fs.FS {
-	t.Helper()
-	for _, part := range []struct{ file, folder string }{{"kvsrv", "src/"}, {"shardkv", ""}} {
-		archive, err := txtar.ParseFile("../../testdata/" + part.file + "/2025.txtar")
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, f := range archive.Files {
-			if f.Name != "go.mod" {
-				y.files[part.folder+f.Name] = f.Data
-			}
-		}
-	}
-	return os.DirFS(y.writeSolution(t))
 }
 
 // In the named tests, raftlab must give these programs the same verdict as MIT's own tester. testdata/verdicts.txt
@@ -130,20 +98,20 @@ func TestSweepNamesItsRound(t *testing.T) {
 // have started before they call Join for the group, so our tests must wait too.
 func TestGroupsStartBeforeTheyJoin(t *testing.T) {
 	t.Parallel()
-	y := withService(t, "2024", "../shardkv/2024")
+	y := solutions.WithService(t, "2024", "../shardkv/2024")
 	const file, begin = "src/shardkv/server.go", "	kv.restore(persister.ReadSnapshot())\n"
-	code := strings.Replace(string(y.files[file]), begin, `
+	code := strings.Replace(string(y.Files[file]), begin, `
 	if persister.RaftStateSize() == 0 && kv.sc.Query(-1).Num > 0 {
 		panic("somebody joined while a server was starting")
 	}
 `+begin, 1)
-	if code == string(y.files[file]) {
+	if code == string(y.Files[file]) {
 		t.Fatalf("%s doesn't contain %q", file, begin)
 	}
-	y.files[file] = []byte(code)
+	y.Files[file] = []byte(code)
 
 	checkAllPass(t, grade(t, setup{
-		Dir: ".", Files: os.DirFS(y.writeSolution(t)), Lab: labNamed(t, "shardkv").Files(),
+		Dir: ".", Files: os.DirFS(y.WriteSolution(t)), Lab: labNamed(t, "shardkv").Files(),
 		Match: regexp.MustCompile("^shards/join_leave$"), Seeds: 3,
 	}))
 }
@@ -156,8 +124,8 @@ func TestSameHashOfServices(t *testing.T) {
 		lab, match string
 		files      fs.FS
 	}{
-		{"shardkv", "^recovery/unfinished$", correctShards2025(t)},
-		{"kvlock", "^loss/", correctLock(t)},
+		{"shardkv", "^recovery/unfinished$", solutions.Shards2025(t)},
+		{"kvlock", "^loss/", solutions.Lock(t)},
 	} {
 		p := setup{Dir: ".", Files: x.files, Lab: labNamed(t, x.lab).Files()}.mustBuild(t)
 		spec := grader.Spec{Match: regexp.MustCompile(x.match), Seeds: 1}

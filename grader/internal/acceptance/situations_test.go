@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -37,13 +38,13 @@ func servicePairs() []servicePair {
 	sleep := func(ms string) string { return "time.Sleep(" + ms + " * time.Millisecond)" }
 	const retryPause = `time\.Sleep\(100 \* time\.Millisecond\)`
 	return []servicePair{
-		pair("kvsrv", correctLock, retryPause, sleep("400")),
+		pair("kvsrv", solutions.Lock, retryPause, sleep("400")),
 		pair("kvlock", correctLock2026, retryPause, sleep("400"), pause, sleep("200")),
-		pair("kv", correctKV, batchDelay, sleep("100"), pause, sleep("200")),
+		pair("kv", solutions.KV, batchDelay, sleep("100"), pause, sleep("200")),
 		pair("kvraft-2024", checkout("kvraft2024"), batchDelay, sleep("25"), pause, sleep("100")),
 		pair("kvraft-2025", checkout("kvraft2025"), batchDelay, sleep("25"), pause, sleep("100")),
-		pair("shardkv-2024", correctShards, batchDelay, sleep("25"), pause, sleep("100")),
-		pair("shardkv-2025", correctShards2025, batchDelay, sleep("25"), pause, sleep("100")),
+		pair("shardkv-2024", solutions.Shards2024, batchDelay, sleep("25"), pause, sleep("100")),
+		pair("shardkv-2025", solutions.Shards2025, batchDelay, sleep("25"), pause, sleep("100")),
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/stored"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -76,7 +77,7 @@ func storedCases() []storedCase {
 		{name: "kv-wrong-answer", row: "bugs-kv/put-version-ignored", thorough: true},
 		{name: "kv-stuck-clerk", row: "bugs-kv/clerk-asks-one-server-on-reference"},
 		{name: "kv-stuck-raft", lab: "kv", tests: "service/basic", thorough: true,
-			files: source(correctKV).with(`rf\.applyCh <- msg`, "_ = msg")},
+			files: source(solutions.KV).with(`rf\.applyCh <- msg`, "_ = msg")},
 		{name: "lock-two-holders", row: "bugs-kv/set-without-test-on-reference", tests: "lock/one"},
 		{name: "kvsrv-missing-maybe", row: "bugs-kvsrv/clerk-hides-the-doubt", tests: "basic/answers"},
 		{name: "kvlock-stall", row: "bugs-kvlock/free-has-two-names"},
@@ -170,7 +171,7 @@ func (c storedCase) grade(t *testing.T) *stored.Grading {
 
 	text := mustEncode(t, g)
 	g.Files = map[string]string{}
-	for name, file := range overlay(t, s.Files) {
+	for name, file := range solutions.Overlay(t, s.Files) {
 		if strings.HasSuffix(name, ".go") && bytes.Contains(text, []byte(name)) {
 			g.Files[name] = string(file.Data)
 		}

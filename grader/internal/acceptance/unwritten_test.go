@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -26,7 +27,7 @@ func (s source) withBody(folder, method, body string) source {
 	receiver, name, _ := strings.Cut(method, ".")
 	head := regexp.MustCompile(`(?m)^(func \(\w+ \*` + receiver + `\) )` + name + `(\(.*? \{)`)
 	return func(t *testing.T) fs.FS {
-		files := overlay(t, s(t))
+		files := solutions.Overlay(t, s(t))
 		for file, f := range files {
 			if path.Base(path.Dir(file)) == folder && head.Match(f.Data) {
 				f.Data = head.ReplaceAll(f.Data, []byte("${1}"+name+"$2\n"+body+"\n}\n\n${1}_$2"))
@@ -67,7 +68,9 @@ func freshRaft(year string) source {
 // freshService returns a copy of MIT's repository with a correct Raft, in which the key/value service isn't written
 // yet.
 func freshService(year string) source {
-	return func(t *testing.T) fs.FS { return os.DirFS(withService(t, year, "fresh-"+year).writeSolution(t)) }
+	return func(t *testing.T) fs.FS {
+		return os.DirFS(solutions.WithService(t, year, "fresh-"+year).WriteSolution(t))
+	}
 }
 
 func fromProgram(program string) source {
@@ -173,8 +176,8 @@ func checkNextSteps(t *testing.T, programs []diagnosisCase) {
 }
 
 func TestNextStepInSkeletons(t *testing.T) {
-	kvsrv := source(correctLock)
-	shards := source(correctShards2025)
+	kvsrv := source(solutions.Lock)
+	shards := source(solutions.Shards2025)
 	checkNextSteps(t, []diagnosisCase{
 		{"raft", "raft election/initial", "ticker", "no-elections", skeleton("raft")},
 		{"kv", "kv service/basic", "ticker", "no-elections.*--raft reference", skeleton("kv")},
@@ -195,9 +198,9 @@ func TestNextStepInSkeletons(t *testing.T) {
 		{"kvlock 2025", "kvlock mutex/many", "Acquire", "no-acquire",
 			kvsrv.withBody("lock", "Lock.Acquire", "").withBody("lock", "Lock.Release", "")},
 		{"controller 2024", "shardkv controller/basic", "Do", "no-service-handler.*Start",
-			source(correctShards).withBody("shardctrler", "ShardCtrler.Do", "")},
+			source(solutions.Shards2024).withBody("shardctrler", "ShardCtrler.Do", "")},
 		{"shardkv 2024", "shardkv shards/static", "Do", "no-service-handler.*Start",
-			source(correctShards).withBody("shardkv", "ShardKV.Do", "")},
+			source(solutions.Shards2024).withBody("shardkv", "ShardKV.Do", "")},
 		{"shardkv 2025", "shardkv shards/static reference", "Query", `no-stored-config\(InitConfig and Query`,
 			shards.withBody("shardctrler", "ShardCtrler.InitConfig", "").
 				withBody("shardctrler", "ShardCtrler.Query", "return nil")},
@@ -240,7 +243,7 @@ func TestNextStepInRaft(t *testing.T) {
 }
 
 func TestNextStepInServices(t *testing.T) {
-	kvsrv := source(correctLock)
+	kvsrv := source(solutions.Lock)
 	kvraft := checkout("kvraft2025")
 	checkNextSteps(t, []diagnosisCase{
 		{"handlers", "kvsrv basic/answers", "", "no-service-handler.*reply.Err",
@@ -274,8 +277,8 @@ func TestNextStepInServices(t *testing.T) {
 
 func TestNextStepInShards(t *testing.T) {
 	const moves = "shardkv shards/join_leave reference"
-	shards := source(correctShards2025)
-	old := source(correctShards)
+	shards := source(solutions.Shards2025)
+	old := source(solutions.Shards2024)
 
 	// Imitate MIT's starter code: give the clerk of a replica group a method FreezeShard that sends no RPC yet.
 	// Freezing is the first phase of moving a shard.
@@ -305,7 +308,7 @@ func TestNextStepInShards(t *testing.T) {
 func TestCorrectCodeIsNotBlamed(t *testing.T) {
 	t.Parallel()
 	kvraft := checkout("kvraft2025")
-	shards := source(correctShards2025)
+	shards := source(solutions.Shards2025)
 	const maybe = "hides-maybe.*must then return ErrMaybe"
 	for _, d := range []diagnosisCase{
 		{"ErrMaybe in kvsrv", "kvsrv faults/retries", "Put", maybe, fromProgram("bugs-kvsrv/clerk-hides-the-doubt")},

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 )
@@ -47,7 +48,8 @@ func TestVetHasNoFalsePositives(t *testing.T) {
 	}
 	for _, file := range years {
 		year := strings.TrimSuffix(filepath.Base(file), ".txtar")
-		correct[year] = submission.Source{Dir: readYear(t, year).writeSolution(t), Lab: labNamed(t, "").Submission()}
+		dir := solutions.ReadYear(t, year).WriteSolution(t)
+		correct[year] = submission.Source{Dir: dir, Lab: labNamed(t, "").Submission()}
 	}
 
 	sum := 0

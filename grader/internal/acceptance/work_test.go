@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/check"
 )
@@ -103,7 +104,7 @@ func TestWastefulPollingIsAdvice(t *testing.T) {
 
 // withLoop returns the correct server with an extra goroutine that executes the given statements in a loop.
 func withLoop(t *testing.T, loop string) fstest.MapFS {
-	files := overlay(t, os.DirFS("../../testdata/correct"))
+	files := solutions.Overlay(t, os.DirFS("../../testdata/correct"))
 	code := string(files["raft/raft.go"].Data)
 	files["raft/raft.go"].Data = []byte(strings.Replace(code, "\tgo rf.ticker()\n", "\tgo rf.loop()\n\tgo rf.ticker()\n", 1))
 	files["raft/loop.go"] = &fstest.MapFile{Mode: 0o444, Data: []byte(`package raft
@@ -127,7 +128,7 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 
 	// This server saves 4 MiB for each change, in 32 calls of Save with 128 KiB each. With a single large buffer, it
 	// would reach the memory limit before the limit on computation.
-	saves := overlay(t, os.DirFS("../../testdata/correct"))
+	saves := solutions.Overlay(t, os.DirFS("../../testdata/correct"))
 	persist := saves["raft/persist.go"]
 	persist.Data = []byte(strings.Replace(string(persist.Data), "\trf.persister.Save(w.Bytes(), rf.snapshot)",
 		"\tcopy(padded, w.Bytes())\n\tfor range 32 { rf.persister.Save(padded, rf.snapshot) }", 1) +

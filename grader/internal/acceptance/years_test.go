@@ -1,6 +1,6 @@
 package acceptance
 
-// MIT's labs change their folders, imports and signatures from year to year. This file converts the correct Raft into
+// MIT's labs change their folders, imports and signatures from year to year. This file grades the correct Raft in
 // a checkout (a copy of the course's repository) of each year, and checks that the grader handles all of them.
 
 import (
@@ -14,7 +14,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -23,136 +22,12 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/solutions"
 	"github.com/raftlab/raftlab/grader/internal/gotest"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/corpus"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
-
-// A year describes a checkout, that is, a student's copy of MIT's repository for one course year. It is read from an
-// archive in testdata/years, whose README explains the format.
-type year struct {
-	profile   string            // the course year that the grader must detect, such as "6.5840-2025"
-	raftDir   string            // the folder of package raft
-	gradedDir string            // the folder to pass to the grader
-	replace   []string          // pairs of old and new text, for all files of the correct Raft
-	edits     []corpus.Edit     // applied to the correct Raft before the replacements
-	files     map[string][]byte // the files of the checkout, by path
-}
-
-// readYear parses testdata/years/NAME.txtar.
-func readYear(t *testing.T, name string) *year {
-	t.Helper()
-	archive, err := txtar.ParseFile("../../testdata/years/" + name + ".txtar")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	y := &year{files: map[string][]byte{}}
-	for line := range strings.Lines(string(archive.Comment)) {
-		word, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
-		switch word {
-		case "base":
-			y = readYear(t, rest)
-		case "profile":
-			y.profile = rest
-		case "raft":
-			y.raftDir = rest
-		case "grade":
-			y.gradedDir = rest
-		case "replace":
-			for s := range strings.SplitSeq(rest, " => ") {
-				u, err := strconv.Unquote(s)
-				if err != nil {
-					t.Fatalf("%s: %s: %v", name, line, err)
-				}
-				y.replace = append(y.replace, u)
-			}
-		}
-	}
-
-	for _, f := range archive.Files {
-		n := len(y.edits) - 1
-		switch _, what, _ := strings.Cut(f.Name, "/"); what {
-		case "file":
-			y.edits = append(y.edits, corpus.Edit{File: strings.TrimSpace(string(f.Data))})
-		case "old":
-			y.edits[n].Old = string(f.Data)
-		case "new":
-			y.edits[n].New = string(f.Data)
-		default:
-			y.files[f.Name] = f.Data
-		}
-	}
-	return y
-}
-
-// writeSolution adds the correct Raft to y.files, writes all files into a temporary folder, and returns the folder to
-// grade.
-func (y *year) writeSolution(t *testing.T) string {
-	t.Helper()
-	solution, err := corpus.Bug{Name: "year", Edits: y.edits}.Apply(os.DirFS("../../testdata/correct"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	names, err := fs.Glob(solution, "raft/*.go")
-	if err != nil || len(names) == 0 {
-		t.Fatal(names, err)
-	}
-
-	// In the files that don't come from the correct Raft, replace only import paths. Those are the replacements whose
-	// old text starts with a quotation mark.
-	for name, data := range y.files {
-		text := string(data)
-		for i := 0; i < len(y.replace); i += 2 {
-			if strings.HasPrefix(y.replace[i], `"`) {
-				text = strings.ReplaceAll(text, y.replace[i], y.replace[i+1])
-			}
-		}
-		y.files[name] = []byte(text)
-	}
-
-	used := make([]bool, len(y.replace))
-	for _, name := range names {
-		data, err := fs.ReadFile(solution, name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		text := string(data)
-		for i := 0; i < len(y.replace); i += 2 {
-			used[i] = used[i] || strings.Contains(text, y.replace[i])
-			text = strings.ReplaceAll(text, y.replace[i], y.replace[i+1])
-		}
-		y.files[path.Join(y.raftDir, path.Base(name))] = []byte(text)
-	}
-
-	for i := 0; i < len(used); i += 2 {
-		if !used[i] {
-			t.Errorf("nothing to replace: %q", y.replace[i])
-		}
-	}
-	return y.writeFiles(t)
-}
-
-// writeFiles writes y.files into a temporary folder, and returns the folder to grade.
-func (y *year) writeFiles(t *testing.T) string {
-	t.Helper()
-	dir := t.TempDir()
-	for name, data := range y.files {
-		if len(data) == 0 {
-			continue // an empty file in the archive means "delete the file inherited from the base year"
-		}
-		to := filepath.Join(dir, filepath.FromSlash(name))
-		if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(to, data, 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return filepath.Join(dir, filepath.FromSlash(y.gradedDir))
-}
 
 // The correct Raft must pass in every year's version of MIT's repository, and the grader must detect the year.
 func TestEveryYear(t *testing.T) {
@@ -165,13 +40,13 @@ func TestEveryYear(t *testing.T) {
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		t.Run(name, func(t *testing.T) {
-			y := readYear(t, name)
-			o := setup{Dir: y.writeSolution(t)}
+			y := solutions.ReadYear(t, name)
+			o := setup{Dir: y.WriteSolution(t)}
 			o.Seed, o.Seeds = seedsOf(tier.Pick(1, 0))
 			r := grade(t, o)
 			checkAllPass(t, r)
-			if r.Edition != y.profile {
-				t.Errorf("recognised as %s, expected %s", r.Edition, y.profile)
+			if r.Edition != y.Profile {
+				t.Errorf("recognised as %s, expected %s", r.Edition, y.Profile)
 			}
 
 			// Raft was MIT's lab 2 up to 2023, and is lab 3 since 2024.
@@ -200,12 +75,12 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			y := &year{files: map[string][]byte{}, gradedDir: "."}
+			y := &solutions.Year{Files: map[string][]byte{}, GradedDir: "."}
 			for _, f := range archive.Files {
-				y.files[f.Name] = f.Data
+				y.Files[f.Name] = f.Data
 			}
 
-			r := grade(t, setup{Dir: y.writeFiles(t), Seeds: 1})
+			r := grade(t, setup{Dir: y.WriteFiles(t), Seeds: 1})
 			if r.Edition != profile {
 				t.Errorf("recognised as %s, expected %s", r.Edition, profile)
 			}
@@ -257,10 +132,10 @@ func TestEveryYearFromEveryFolder(t *testing.T) {
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		t.Run(name, func(t *testing.T) {
-			y := readYear(t, name)
-			y.gradedDir = "."
-			root := y.writeSolution(t)
-			for _, dir := range []string{".", path.Dir(y.raftDir), y.raftDir} {
+			y := solutions.ReadYear(t, name)
+			y.GradedDir = "."
+			root := y.WriteSolution(t)
+			for _, dir := range []string{".", path.Dir(y.RaftDir), y.RaftDir} {
 				tree, err := submission.Prepare(submission.Source{
 					Lab: labNamed(t, "").Submission(), Dir: filepath.Join(root, filepath.FromSlash(dir)),
 				})
@@ -268,7 +143,7 @@ func TestEveryYearFromEveryFolder(t *testing.T) {
 					t.Errorf("from %s: %v", dir, err)
 					continue
 				}
-				if tree.Edition.Name != y.profile || len(tree.Sources) == 0 {
+				if tree.Edition.Name != y.Profile || len(tree.Sources) == 0 {
 					t.Errorf("from %s: recognised as %v", dir, &tree.Edition)
 				}
 			}
@@ -282,15 +157,15 @@ func TestEveryYearFromEveryFolder(t *testing.T) {
 func TestCourseCodeIsNoAddition(t *testing.T) {
 	for _, name := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		t.Run(name, func(t *testing.T) {
-			y := readYear(t, name)
-			y.gradedDir = "."
+			y := solutions.ReadYear(t, name)
+			y.GradedDir = "."
 
 			// Generate a student's file that mentions every method of the framework packages.
 			method := regexp.MustCompile(`(?m)^func \(\w+ \*?\w+\) (\w+)`)
 			var code strings.Builder
 			code.WriteString("package raft\n\nfunc selects(x any) {\n")
 			for _, dir := range []string{"labrpc", "labgob", "tester1"} {
-				for file, data := range y.files {
+				for file, data := range y.Files {
 					if path.Dir(file) == "src/"+dir {
 						for _, m := range method.FindAllSubmatch(data, -1) {
 							fmt.Fprintf(&code, "\tx.%s()\n", m[1])
@@ -301,9 +176,9 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 			if strings.Count(code.String(), "\n") < 20 {
 				t.Fatalf("the course has more methods than this:\n%s", &code)
 			}
-			y.files[y.raftDir+"/selects.go"] = []byte(code.String() + "}\n")
+			y.Files[y.RaftDir+"/selects.go"] = []byte(code.String() + "}\n")
 
-			tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: y.writeSolution(t)})
+			tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: y.WriteSolution(t)})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -325,12 +200,12 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 // calls rand.Seed with the same constant. That must work in raftlab too.
 func TestConstantSeedIsNoLockstep(t *testing.T) {
 	t.Parallel()
-	y := readYear(t, "2025") // this year's go.mod says go 1.22, where rand.Seed still has an effect
-	y.replace = append(y.replace, "rf.resetElectionTimer()\n\n\tgo rf.ticker()",
+	y := solutions.ReadYear(t, "2025") // this year's go.mod says go 1.22, where rand.Seed still has an effect
+	y.Replace = append(y.Replace, "rf.resetElectionTimer()\n\n\tgo rf.ticker()",
 		"rand.Seed(1)\n\trf.resetElectionTimer()\n\n\tgo rf.ticker()")
 	_, seeds := seedsOf(10)
 	checkAllPass(t, grade(t, setup{
-		Dir: y.writeSolution(t), Match: regexp.MustCompile("election/(two_of_three|many|bad_network|split_votes)$"),
+		Dir: y.WriteSolution(t), Match: regexp.MustCompile("election/(two_of_three|many|bad_network|split_votes)$"),
 		Seeds: seeds,
 	}))
 }
@@ -347,15 +222,15 @@ func TestDebugOutputAndExitsOfACheckout(t *testing.T) {
 			"panicked", "raft1/raft.go:"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			y := readYear(t, "2025")
-			y.replace = append(y.replace, "\tgo rf.ticker()", "\t"+c.code+"\n\tgo rf.ticker()")
+			y := solutions.ReadYear(t, "2025")
+			y.Replace = append(y.Replace, "\tgo rf.ticker()", "\t"+c.code+"\n\tgo rf.ticker()")
 			for pkg, use := range map[string]string{"strings": "strings.", "log": "log."} {
 				if strings.Contains(c.code, use) {
-					y.replace = append(y.replace, "\t\"math/rand\"\n", "\t\""+pkg+"\"\n\t\"math/rand\"\n")
+					y.Replace = append(y.Replace, "\t\"math/rand\"\n", "\t\""+pkg+"\"\n\t\"math/rand\"\n")
 				}
 			}
 
-			r := grade(t, setup{Dir: y.writeSolution(t), Match: regexp.MustCompile("election/initial$"), Seeds: 2})
+			r := grade(t, setup{Dir: y.WriteSolution(t), Match: regexp.MustCompile("election/initial$"), Seeds: 2})
 			if c.property == "" {
 				checkAllPass(t, r)
 				return
@@ -409,7 +284,7 @@ func TestGoTestBuildsEveryYear(t *testing.T) {
 // The tests of a service don't include the tests of the packages that it imports.
 func TestGoTestOfAService(t *testing.T) {
 	for file, want := range map[string]int{"src/kvraft/mine_test.go": 1, "src/raft/mine_test.go": 0} {
-		files := overlay(t, checkout("kvraft2024")(t), fstest.MapFS{file: {Data: []byte("package {")}})
+		files := solutions.Overlay(t, checkout("kvraft2024")(t), fstest.MapFS{file: {Data: []byte("package {")}})
 		found := goTestProblems(t, submission.Source{Files: files, Lab: labNamed(t, "kvraft").Submission()})
 		if len(found) != want {
 			t.Errorf("with a syntax error in %s: expected %d problems, found %v", file, want, found)
@@ -427,7 +302,7 @@ func TestGoTestWithoutTheVendorFolder(t *testing.T) {
 		{"1.23", "a.example/assert", 1},
 		{"1.22", "sync/atomics", 1},
 	} {
-		files := overlay(t, checkout("y2024")(t), fstest.MapFS{
+		files := solutions.Overlay(t, checkout("y2024")(t), fstest.MapFS{
 			"src/go.mod":            {Data: []byte("module 6.5840\ngo " + c.goLine)},
 			"src/raft/mine_test.go": {Data: fmt.Appendf(nil, "package raft; import _ %q", c.imported)},
 		})
@@ -452,7 +327,7 @@ func TestGoTestProblemsAreSorted(t *testing.T) {
 		"func Testfoo(t *testing.T) {}\nfunc f(n int) string { return string(n) }": {2, 3},
 	} {
 		code = "package raft; import \"testing\"\n" + code + "\nvar _ testing.T"
-		files := overlay(t, checkout("y2025")(t), fstest.MapFS{"src/raft1/mine_test.go": {Data: []byte(code)}})
+		files := solutions.Overlay(t, checkout("y2025")(t), fstest.MapFS{"src/raft1/mine_test.go": {Data: []byte(code)}})
 		found := goTestProblems(t, submission.Source{Files: files, Lab: labNamed(t, "raft").Submission()})
 		var lines []int
 		for _, p := range found {

@@ -5,7 +5,7 @@
 // the scheduler, the simulator, the kit and Go. But a correct program reaches no timeout and fails no check, so the
 // file also has hashes of the code of the tests and the checkers. These ignore comments, layout and messages.
 //
-// Only tests use the package. It knows nothing about building or grading programs.
+// Only tests use the package. It knows nothing about building or grading programs, which package pinned does.
 package pins
 
 import (

@@ -2,6 +2,7 @@ package verdicts
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -44,4 +45,32 @@ func Sample(rows []Row, labOf func(program string) string) []Row {
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(rows), func(r Row) bool { return !chosen[r.Program] })
+}
+
+// DemandingTests lists the tests that the sample runs on the valid programs of the two slow labs, where one seed of all
+// tests takes up to a minute. These tests limit time or space, or combine many faults, so they are the most likely to
+// reject a valid design. The sample runs all tests of the other labs.
+var DemandingTests = map[string][]string{
+	"kvraft": {
+		"rsm/leader_partition", "rsm/shutdown", "rsm/crash", "rsm/lossy", "service/speed", "service/one_partition",
+		"service/old_leader", "rsm_snapshots/snapshot", "snapshots/install", "snapshots/recover_partition",
+		"rsm_snapshots/bursts", "snapshots/walk",
+	},
+	"shardkv": {
+		"shards/walk", "shards/interrupted",
+		// until 2024
+		"controller/concurrent", "shards/crashes", "shards/unreliable", "challenges/delete", "challenges/partial",
+		// since 2025
+		"shards/many_clerks_unreliable", "recovery/group_down", "recovery/sweep_leave", "fencing/rivals_unreliable",
+		"fencing/replaced_unreliable", "fencing/sweep_late", "challenges/stuck_change",
+	},
+}
+
+// AnyOf returns a regular expression that matches exactly the given names.
+func AnyOf(names []string) string {
+	var quoted []string
+	for _, name := range names {
+		quoted = append(quoted, regexp.QuoteMeta(name))
+	}
+	return "^(" + strings.Join(quoted, "|") + ")$"
 }
