@@ -73,9 +73,11 @@ $(TESTING): export XDG_CACHE_HOME = $(TEST_CACHE)
 SANDBOX = github.com/raftlab/raftlab/internal/sandbox
 BIG_CACHE = -X=$(SANDBOX)/cache.megabytes=3000
 
-# -count=1 disables Go's test cache, which doesn't track the files that a test passes to another program. go vet is
-# off because `make lint` runs it.
-GO_TEST = $(GO) test -count=1 -vet=off -timeout 0 -ldflags=$(BIG_CACHE)
+# go vet is off because `make lint` runs it.
+GO_TEST_CACHED = $(GO) test -vet=off -timeout 0 -ldflags=$(BIG_CACHE)
+# Go's test cache doesn't track the files that a test passes to another program. Only the quick tests declare those
+# files (see testkit.DependOn), so the long tests disable the cache with -count=1.
+GO_TEST = $(GO_TEST_CACHED) -count=1
 # TABLE checks grader/testdata/verdicts.txt. It caches machine code only per function, as whole modules take 11 GB.
 TABLE = $(GO_TEST) -ldflags="$(BIG_CACHE) -X=$(SANDBOX)/host.onlyFunctions=yes" ./grader/internal/acceptance -run ^TestVerdicts$$
 
@@ -85,8 +87,8 @@ test-all hostile soak verdicts: export RAFTLAB_TEST_ALL = 1
 bin/runtests: bin/wazero/go.work $(wildcard internal/dev/runtests/*.go internal/dev/tier/*.go)
 	@$(GO) build -o $@ ./internal/dev/runtests
 
-test: bin/runtests ## run the quick Go tests, and each command and lab once; needs only Go
-	@bin/runtests 'quick tests: $(GO_TEST) -json -short -timeout 30m ./...'
+test: bin/runtests ## run the quick Go tests, and each command and lab once; needs only Go, and TEST_COUNT=1 ignores cached results
+	@bin/runtests 'quick tests: $(GO_TEST_CACHED) $(TEST_COUNT:%=-count=%) -json -short -timeout 30m ./...'
 
 # The steps of `make check`. They run one after the other, because the website's tests have timeouts in wall time.
 STEPS = lint site-quick command packages acceptance verdicts site-long

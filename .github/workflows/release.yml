@@ -19,7 +19,7 @@ jobs:
         with:
           go-version: "1.27"
           check-latest: true
-      - run: make test
+      - run: make test TEST_COUNT=1
   test-all:
     uses: ./.github/workflows/test-all.yml
   publish:

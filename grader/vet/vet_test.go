@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet"
 	"github.com/raftlab/raftlab/grader/vet/internal/finding"
 	"github.com/raftlab/raftlab/internal/dev/corpus"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 )
 
 // correct is the folder of a correct solution of the Raft lab. The folder correct+"-kv" adds a key/value service.
@@ -59,6 +60,7 @@ func library(t *testing.T) (*vet.Library, string) {
 
 // TestChecksFindTheirExamples compares each check's findings with the `// want "..."` comments in testdata/src.
 func TestChecksFindTheirExamples(t *testing.T) {
+	testkit.DependOn(t, "grader/vet/testdata")
 	dir, err := filepath.Abs("testdata")
 	if err != nil {
 		t.Fatal(err)

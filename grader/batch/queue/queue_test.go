@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/intake"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/dev/natstest"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -499,6 +500,7 @@ func TestUnusableServers(t *testing.T) {
 
 // Neither the grade command nor raftlab's go.mod may depend on the NATS server.
 func TestServerIsNotLinked(t *testing.T) {
+	testkit.DependOn(t, "cmd", "grader", "internal", "labs", "raft")
 	cmd := exec.Command("go", "list", "-deps", "./cmd/grade")
 	cmd.Dir = "../../.."
 	out, err := cmd.Output()

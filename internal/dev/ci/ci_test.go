@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -24,7 +25,8 @@ export -f make
 bash .ci/run`
 
 // simulate runs .ci/run with the stand-in, and returns a line with the arguments of each make command.
-func simulate(env string) (string, error) {
+func simulate(t *testing.T, env string) (string, error) {
+	testkit.DependOn(t, ".ci/run")
 	cmd := exec.Command("bash", "-c", standIn)
 	cmd.Dir = root
 	cmd.Env = append(os.Environ(), env)
@@ -44,8 +46,8 @@ func wordsIn(t *testing.T, file, pattern string) []string {
 }
 
 func TestCIRunsEveryStep(t *testing.T) {
-	if got, err := simulate("FAILING="); got != "test\ncheck\n" || err != nil {
-		t.Errorf("want make test and make check without arguments, got %q: %v", got, err)
+	if got, err := simulate(t, "FAILING="); got != "test TEST_COUNT=1\ncheck\n" || err != nil {
+		t.Errorf("want make test without the cache, and all steps of make check, got %q: %v", got, err)
 	}
 }
 
@@ -91,6 +93,7 @@ func TestOnlyMakeCheckRunsASlice(t *testing.T) {
 // runMake runs make with one more environment variable, and returns its output.
 func runMake(t *testing.T, env string, args ...string) string {
 	t.Helper()
+	testkit.DependOn(t, "Makefile")
 	cmd := exec.Command("make", append([]string{"--no-print-directory"}, args...)...)
 	cmd.Dir = root
 	// The make that runs this test may have set STEPS and a slice.
@@ -132,7 +135,7 @@ func TestReleaseWaitsForEveryStepOfTestAll(t *testing.T) {
 
 func TestAFailingTargetFailsCI(t *testing.T) {
 	for _, target := range []string{"test", "check"} {
-		if _, err := simulate("FAILING=" + target); err == nil {
+		if _, err := simulate(t, "FAILING="+target); err == nil {
 			t.Errorf("make %s fails, but CI passes", target)
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 )
 
 const module = "github.com/raftlab/raftlab/"
@@ -22,6 +24,8 @@ type source struct {
 
 // load adds the packages of the given declarations, and all that they import, as they build for a platform.
 func (s *source) load(goos, goarch string, declarations ...string) {
+	testkit.DependOn(s.t, "go.mod", "grader", "internal", "labs", "raft", "wasm")
+
 	var paths []string
 	for _, name := range declarations {
 		folder, _, _ := strings.Cut(name, ".")

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 )
 
 // goTest returns a step that prints events like "go test -json", and fails if its last event is a failure.
@@ -86,6 +88,7 @@ func TestOutputEndsWithFailuresAndTotals(t *testing.T) {
 
 // This test runs the real "go test", so that it also covers the way from tier.Long to the events.
 func TestLongTestsAndOtherSkipsAreCountedApart(t *testing.T) {
+	testkit.DependOn(t, "internal/dev/runtests/testdata")
 	var out strings.Builder
 	runSteps(t.Context(), &out, []string{"Go: go test -count=1 -vet=off -json -short ./testdata/skips"}, "")
 

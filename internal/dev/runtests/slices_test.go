@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -22,6 +23,7 @@ type machine struct {
 }
 
 func newMachine(t *testing.T) machine {
+	testkit.DependOn(t, "internal/dev/runtests/testdata")
 	m := machine{t, t.TempDir()}
 	if out, err := exec.Command("go", "test", "-c", "-vet=off", "-o", m.dir, "./testdata/cases").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -1,5 +1,5 @@
-// Package testkit has what the tests of several packages share: a cache of compiled servers, and fixtures that are made
-// out of other fixtures, so that the repository needs no copies.
+// Package testkit has what the tests of several packages share: access to the repository's files, a cache of compiled
+// servers, and fixtures that are made out of other fixtures, so that the repository needs no copies.
 package testkit
 
 import (

@@ -6,6 +6,8 @@ import (
 	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 )
 
 // server is a template for the input and the expected outputs. Each name that should change has three versions between
@@ -62,6 +64,7 @@ func version(n int) string {
 }
 
 func TestServer(t *testing.T) {
+	testkit.DependOn(t, "labs/kit")
 	const other = "package kv\n\ntype RequestVoteArgs struct{ Term int }\n"
 	files := fstest.MapFS{"src/raft1/raft.go": {Data: []byte(version(0))}, "src/kv/kv.go": {Data: []byte(other)}}
 	for i, style := range []Style{Meaningless, Misleading} {
@@ -79,6 +82,7 @@ func TestServer(t *testing.T) {
 }
 
 func TestServerRefusesWhatItCannotRename(t *testing.T) {
+	testkit.DependOn(t, "labs/kit")
 	const handler = "\ntype Raft struct{}\ntype Args struct{ Term int }\nfunc (*Raft) Vote(a, b *Args) {}\n"
 	for _, c := range []struct{ code, want string }{
 		{"type Raft struct{}", "no RPC handlers"},

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 )
 
 func TestUncheckedVersionIsRefused(t *testing.T) {
@@ -46,6 +48,7 @@ func TestOnlyOwnOutputIsDeleted(t *testing.T) {
 }
 
 func TestFailedDownloadNamesGOPROXY(t *testing.T) {
+	testkit.DependOn(t, "go.mod", "go.sum")
 	t.Setenv("GOPROXY", "off")
 	t.Setenv("GOMODCACHE", t.TempDir())
 	want := downloadError("module lookup disabled by GOPROXY=off")
