@@ -1,32 +1,17 @@
 package export
 
-import (
-	"slices"
-
-	"github.com/raftlab/raftlab/grader/explain/view"
-)
-
-// hasCustomAdvice reports whether the package's caller wrote or changed t.Advice. Such advice is shown as it is, because
-// the kinds of its mistakes are unknown.
-func (t *Test) hasCustomAdvice() bool { return !slices.Equal(t.Advice, t.originalAdvice) }
+import "github.com/raftlab/raftlab/grader/explain/view"
 
 // selectAdvice returns the advice to show for each of s.Tests. Like the terminal's report, it mentions each kind of
 // mistake only once. Hidden tests get no advice here, and don't affect the advice for other tests.
 func (s *Sheet) selectAdvice() [][]string {
 	findings := make([]view.Advice, len(s.Tests))
 	for i, t := range s.Tests {
-		if !t.hasCustomAdvice() && !(t.Hidden && s.Secret) {
+		if !(t.Hidden && s.Secret) {
 			findings[i] = t.findings
 		}
 	}
-
-	lines := view.SelectAdvice(findings, s.Lang)
-	for i, t := range s.Tests {
-		if t.hasCustomAdvice() && !(t.Hidden && s.Secret) {
-			lines[i] = t.Advice
-		}
-	}
-	return lines
+	return view.SelectAdvice(findings, s.Lang)
 }
 
 // adviceItems returns the remarks that cost no points, each with the name of its test.

@@ -64,27 +64,6 @@ func TestHiddenTestsDoNotAffectAdvice(t *testing.T) {
 	}
 }
 
-func TestMarkdownKeepsAdviceOfCallers(t *testing.T) {
-	out, _ := markdownAndGradescope(t, &Sheet{Tests: []Test{{Part: "p", Name: "a", Advice: []string{"Send less."}}}})
-	if !strings.Contains(out, "p/a: Send less.") {
-		t.Errorf("the advice is missing:\n%s", out)
-	}
-}
-
-func TestFormatsFollowEditedAdvice(t *testing.T) {
-	s := sheetWithMistakes("en")
-	s.Tests[0].Advice[0] = "Ask your tutor."
-	s.Tests[0].Advice = s.Tests[0].Advice[:1]
-	s.Tests[1].Advice = nil
-	s.Tests[2].Advice = nil
-	markdown, gradescope := markdownAndGradescope(t, s)
-	for _, out := range []string{markdown, gradescope} {
-		if !strings.Contains(out, "Ask your tutor.") || strings.Contains(out, "Unsaved log.") {
-			t.Errorf("want only the edited advice:\n%s", out)
-		}
-	}
-}
-
 func TestMarkdownExplainsHiddenTests(t *testing.T) {
 	g := golden.NewTranscript(t)
 	for _, c := range []struct {

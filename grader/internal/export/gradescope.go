@@ -109,7 +109,7 @@ func (s *Sheet) gradescopeAdvice(t *Test, selected []string) []string {
 	switch {
 	case t.Hidden && s.Secret:
 		return t.Advice // Gradescope withholds the whole test
-	case t.sameMistakeAs != "" && !t.hasCustomAdvice():
+	case t.sameMistakeAs != "":
 		return append(slices.Clip(selected), view.SameMistake(t.sameMistakeAs).In(s.Lang))
 	}
 	return selected

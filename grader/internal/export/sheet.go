@@ -175,10 +175,9 @@ type Test struct {
 	result  *grader.TestResult // nil unless TestOf made the Test
 	options report.Options     // those with which TestOf wrote the Story of result
 
-	// TestOf sets the next three fields. They let a report mention a mistake once for all its tests.
-	findings       view.Advice
-	sameMistakeAs  string   // see grader.TestResult.SameMistakeAs
-	originalAdvice []string // a copy of Advice, to notice a caller's changes
+	// TestOf sets the next two fields. They let a report mention a mistake once for all its tests.
+	findings      view.Advice
+	sameMistakeAs string // see grader.TestResult.SameMistakeAs
 }
 
 // ID returns "part/name", which identifies the test within its lab.
@@ -355,7 +354,6 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 		x.Virtual += time.Duration(run.Virtual)
 	}
 	x.Advice = report.Advice(t, o.Lang)
-	x.originalAdvice = slices.Clone(x.Advice)
 	x.findings = view.FindAdvice(t)
 	x.sameMistakeAs = t.SameMistakeAs
 	x.Races = t.Races
