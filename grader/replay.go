@@ -88,7 +88,7 @@ func (p *Program) Reproducer(t *TestResult) (*Reproducer, error) {
 		return nil, err
 	}
 	r.LabName = p.lab.Name
-	r.Test = t.Part + "/" + t.Name
+	r.Test = t.ID()
 	files, err := p.lab.KeepFiles()
 	for name, data := range files {
 		r.files["lab/"+name] = data

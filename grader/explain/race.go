@@ -60,7 +60,7 @@ func CollectRaces(lab *grader.Lab, runs []grader.RaceRun) *RaceResult {
 func countTests(runs []grader.RaceRun) int {
 	tests := map[string]bool{}
 	for _, run := range runs {
-		tests[run.Part+"/"+run.Test] = true
+		tests[run.TestID()] = true
 	}
 	return len(tests)
 }

@@ -7,9 +7,10 @@ package explain
 import (
 	"cmp"
 	"context"
-	"golang.org/x/sync/errgroup"
 	"runtime"
 	"slices"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/explain/internal/activity"
@@ -153,7 +154,7 @@ func (e *examination) testHints() []i18n.Text {
 	if e.Failure.Unfinished || isTooSlow || !slices.ContainsFunc(e.run.Budgets, failsRun) {
 		return nil
 	}
-	hints, _ := e.lab.HintsFor(e.Part + "/" + e.Name)
+	hints, _ := e.lab.HintsFor(e.ID())
 	return hints
 }
 

@@ -124,7 +124,7 @@ func (r *Report) writeWithheld(sentences []i18n.Text) {
 func (r *Report) FirstCause(t *grader.TestResult) {
 	f := t.Failure
 	r.writeText("", r.tr("%s fails. The full report follows.",
-		"%s 未通过。完整的报告稍后给出。", fullName(t)), r.style.bad)
+		"%s 未通过。完整的报告稍后给出。", t.ID()), r.style.bad)
 	r.writeWords("", view.FailureProblem(t))
 	if len(f.Also) == 0 { // the words of a list have its lines
 		r.quote("  ", view.MarkedLines(f.Cause))

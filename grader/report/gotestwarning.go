@@ -39,7 +39,7 @@ func goTestWarning(res *grader.Result) i18n.Text {
 			if risk := riskIn(run, *t.InCourse); !risk.IsZero() {
 				return i18n.Sprintf(
 					"But go test may fail where grade passes. Seen in %s: %v",
-					"但 grade 通过的测试在 go test 中仍可能失败。在 %s 中发现：%v", fullName(&t), risk)
+					"但 grade 通过的测试在 go test 中仍可能失败。在 %s 中发现：%v", t.ID(), risk)
 			}
 		}
 	}

@@ -62,7 +62,7 @@ type recordedRun struct {
 }
 
 // name returns "part/test", or only the test's name if it belongs to no part, as in a lesson.
-func (p *ReplayPage) name() string { return strings.Trim(p.Test.Part+"/"+p.Test.Name, "/") }
+func (p *ReplayPage) name() string { return strings.Trim(p.Test.ID(), "/") }
 
 // runInfo is the information that the player shows next to the trace. Its TypeScript type is RunInfo in
 // site/src/base/go.d.ts.

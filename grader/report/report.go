@@ -247,7 +247,7 @@ func (r *Report) Test(t *grader.TestResult) {
 	if t.Status == grader.NotGraded {
 		points = "?/" + formatNumber(t.Max)
 	}
-	name := pad(t.Part+"/"+t.Name, 35)
+	name := pad(t.ID(), 35)
 	// The title gets the columns that remain after the indent (2), the status (6), the name, two spaces and the
 	// points.
 	room := r.opts.Width - 2 - 6 - width(name) - 1 - 1 - width(points)

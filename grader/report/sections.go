@@ -34,7 +34,7 @@ type sections struct {
 func (r *Report) ShowsVariables(res *grader.Result, t *grader.TestResult) bool {
 	for i, tests := range view.Groups(res) {
 		example := tests[0]
-		if fullName(example) != fullName(t) {
+		if example.ID() != t.ID() {
 			continue
 		}
 		isExplained := i == 0 || r.isDetailed(res)

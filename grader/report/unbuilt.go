@@ -17,7 +17,7 @@ func (r *Report) writeUnbuilt(res *grader.Result, e *submission.Error, firstIsLa
 		var tests []string
 		for _, t := range p.Tests {
 			if t.BuildError != nil {
-				tests = append(tests, fullName(&t))
+				tests = append(tests, t.ID())
 			}
 		}
 		if len(tests) > 0 && len(tests) == len(p.Tests) {

@@ -74,7 +74,7 @@ func (a *app) analyze(outcomes outcomeList, milliseconds float64, onReference la
 	a.analyzed = res
 	out := analysis{Problems: view.Problems(res)}
 	if t := report.FixFirst(res); t != nil {
-		out.Test = t.Part + "/" + t.Name
+		out.Test = t.ID()
 		out.Failure = view.ForPage(t.Failure)
 	}
 	return out, nil
@@ -136,7 +136,7 @@ func (a *app) writeReport(r reportRequest) (string, error) {
 
 	withFlags := func(command string) string { return command + a.labFlags(r.LastBegun) }
 	replay := func(t *grader.TestResult, seed uint64) string {
-		return withFlags("grade " + wording.RunArguments(t.Part+"/"+t.Name, seed))
+		return withFlags("grade " + wording.RunArguments(t.ID(), seed))
 	}
 
 	var text strings.Builder

@@ -186,7 +186,7 @@ func NewLog(ctx context.Context, p *grader.Program, t *grader.TestResult, run *g
 		entries = append(entries, entry{LogRow: passes})
 	}
 
-	log := &Log{Test: t.Part + "/" + t.Name, Seed: run.Seed, Servers: test.Servers, Rows: make([]LogRow, len(entries))}
+	log := &Log{Test: t.ID(), Seed: run.Seed, Servers: test.Servers, Rows: make([]LogRow, len(entries))}
 	for i, e := range entries {
 		if o.HideLines {
 			e.File, e.Lines, e.Parts = "", nil, nil

@@ -60,7 +60,7 @@ func AdviceItems(res *grader.Result) (items []AdviceItem) {
 	}
 	for i, remarks := range selectRemarks(findings) {
 		for _, r := range remarks {
-			item := AdviceItem{Test: tests[i].Part + "/" + tests[i].Name, Text: r.text(), Title: r.title, Detail: r.detail}
+			item := AdviceItem{Test: tests[i].ID(), Text: r.text(), Title: r.title, Detail: r.detail}
 			if r.isLocated() {
 				item.Line, item.Where, item.Code = PlaceLine(r.cause.Place), where(r.cause), CauseCode(r.cause)
 			}

@@ -103,7 +103,7 @@ func FailureProblem(tests ...*grader.TestResult) Problem {
 
 	var unwrittenParts []string
 	for _, t := range tests {
-		p.Tests = append(p.Tests, fullName(t))
+		p.Tests = append(p.Tests, t.ID())
 		if t.Failure.Unfinished {
 			unwrittenParts = append(unwrittenParts, t.Part)
 		}
@@ -198,6 +198,4 @@ func costsNothing(effect i18n.Text) i18n.Text {
 	return i18n.Sprintf("%v; costs no points", "%v；不扣分", effect)
 }
 
-func fullName(t *grader.TestResult) string { return t.Part + "/" + t.Name }
-
-func shortName(t *grader.TestResult) string { return cmp.Or(t.MITName, fullName(t)) }
+func shortName(t *grader.TestResult) string { return cmp.Or(t.MITName, t.ID()) }

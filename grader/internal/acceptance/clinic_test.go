@@ -222,7 +222,7 @@ func checkRepair(t *testing.T, c clinic.Case, code, want string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own := res.Only(func(test *grader.TestResult) bool { return test.Part+"/"+test.Name == c.Test })
+	own := res.Only(func(test *grader.TestResult) bool { return test.ID() == c.Test })
 	if f := firstFailure(own); f != nil {
 		t.Fatalf("the case's own test fails: %s", f.Message.En)
 	}

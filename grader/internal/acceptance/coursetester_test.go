@@ -21,7 +21,7 @@ import (
 func failedTests(res *grader.Result) (course, extra []string) {
 	for _, part := range res.Parts {
 		for _, test := range part.Tests {
-			name := test.Part + "/" + test.Name
+			name := test.ID()
 			switch {
 			case test.Status == grader.Passed:
 			case test.SetsFloor:

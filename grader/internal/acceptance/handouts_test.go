@@ -143,7 +143,7 @@ func addLimit(list []limit, l limit, run grader.Run) []limit {
 		i = len(list)
 		list = append(list, l)
 	}
-	list[i].tests = slices.Compact(append(list[i].tests, run.Part+"/"+run.Test))
+	list[i].tests = slices.Compact(append(list[i].tests, run.TestID()))
 	return list
 }
 

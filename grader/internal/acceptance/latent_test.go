@@ -41,7 +41,7 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 				t.Fatal("no test names the one that has paid for its mistake")
 			}
 			spared := &tests[i]
-			payer := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.Part+"/"+x.Name == spared.SameMistakeAs })
+			payer := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.ID() == spared.SameMistakeAs })
 			advice := strings.Join(report.Advice(spared, "en"), "\n")
 			if spared.Points != spared.Max {
 				t.Errorf("%s: Points = %g, want all %g", spared.Name, spared.Points, spared.Max)
@@ -60,7 +60,7 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 			var course batch.Course
 			for _, x := range tests {
 				if x.Status == grader.Failed {
-					course.Tests.Drop = append(course.Tests.Drop, x.Part+"/"+x.Name)
+					course.Tests.Drop = append(course.Tests.Drop, x.ID())
 				}
 			}
 			counted, _ := course.Apply(p.Lab(), res, time.Time{})

@@ -169,9 +169,9 @@ func gradeMutant(t *testing.T, files fs.FS, failing map[string]bool) (string, ma
 	_, err = grader.Grade(ctx, p, spec, grader.Options{Progress: func(p grader.Progress) {
 		f := p.Failed
 		if f != nil {
-			failed[f.Part+"/"+f.Name] = true
+			failed[f.ID()] = true
 		}
-		if f != nil && found == "" && failing != nil && !failing[f.Part+"/"+f.Name] {
+		if f != nil && found == "" && failing != nil && !failing[f.ID()] {
 			found = fmt.Sprintf("%s/%s seed %d: %s", f.Part, f.Name, f.Failure.Seed, f.Failure.Property)
 			cancel()
 		}

@@ -46,7 +46,7 @@ func TestPartsNeedOnlyTheirOwnPackages(t *testing.T) {
 					if test.BuildError != nil {
 						verdict += " for " + test.BuildError.Problems[0].File
 					}
-					got[test.Part+"/"+test.Name] = verdict
+					got[test.ID()] = verdict
 				}
 			}
 			if diff := cmp.Diff(map[string]string{c.passes: "passed", c.needs: "skipped for " + broken}, got); diff != "" {

@@ -43,7 +43,7 @@ func TestRates(t *testing.T) {
 			}
 			var tests []string
 			for _, run := range runs {
-				tests = append(tests, run.Part+"/"+run.Test)
+				tests = append(tests, run.TestID())
 			}
 
 			// prefer moves the tests whose names start with the prefix to the front. Trying the most promising tests

@@ -224,7 +224,7 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 		}
 		if s.Match == nil && slices.Contains(f.missingParts, part.Name) && earned > part.Max/10 {
 			for _, test := range part.Tests {
-				if test.Failure == nil && !slices.Contains(f.passesAnyway, test.Part+"/"+test.Name) {
+				if test.Failure == nil && !slices.Contains(f.passesAnyway, test.ID()) {
 					t.Errorf("%s/%s passes without the work: %.4g of %.4g points", test.Part, test.Name, part.Points, part.Max)
 				}
 			}
@@ -240,7 +240,7 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 				got.Failures = append(got.Failures, verdicts.Caught(test.Part, test.Name, failure.Seed, failure.Property))
 			} else if enforced := p.Lab().EnforceAdvice(&test).Failure; enforced != nil {
 				t.Logf("%s/%s: advice: %s", test.Part, test.Name, enforced.Message)
-				got.Advice = append(got.Advice, test.Part+"/"+test.Name)
+				got.Advice = append(got.Advice, test.ID())
 			}
 			if test.Failure == nil {
 				passed = append(passed, test)

@@ -95,7 +95,7 @@ func listTests(p *grader.Program, parts ...string) []Test {
 	planned, _ := p.Tests(grader.Spec{Parts: parts}) // an error means that there are none, and a grading explains why
 	tests := []Test{}
 	for _, t := range planned {
-		tests = append(tests, Test{t.Part + "/" + t.Name, t.Title, t.MITName, t.InCourse != nil && !*t.InCourse})
+		tests = append(tests, Test{t.ID(), t.Title, t.MITName, t.InCourse != nil && !*t.InCourse})
 	}
 	return tests
 }

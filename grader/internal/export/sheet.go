@@ -252,7 +252,7 @@ func (s *Sheet) failures() (problems []failureGroup) {
 		case t.Story == "" || (t.Hidden && s.Secret):
 		case t.result != nil && view.HasFailure(*t.result):
 			results = append(results, *t.result)
-			byID[t.result.Part+"/"+t.result.Name] = t
+			byID[t.result.ID()] = t
 		default:
 			others = append(others, t)
 		}

@@ -45,7 +45,7 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			if t.Status == grader.Passed || t.Status == grader.Failed {
-				graded = append(graded, t.Part+"/"+t.Name)
+				graded = append(graded, t.ID())
 			}
 			stopped = stopped || t.Status == grader.Skipped || t.Status == grader.NotGraded
 		}

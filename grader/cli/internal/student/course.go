@@ -240,7 +240,7 @@ func (g *grading) visibleSpec() (grader.Spec, error) {
 	for _, t := range tests {
 		t.Status = grader.Passed
 		if shown, _ := g.visibleResult(explain.Alone(&t)); len(shown.Parts)+len(shown.Further) > 0 {
-			names = append(names, t.Part+"/"+t.Name)
+			names = append(names, t.ID())
 		}
 	}
 	if names == nil {

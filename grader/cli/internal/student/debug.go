@@ -292,7 +292,7 @@ func (c *Commands) findRun(
 
 	if program, failed := g.repeatLastFailure(ctx, run); program != nil {
 		t.note = c.Tr("This run of %s failed last time, with seed %d.\n", "%s 的这次运行上次失败了，种子 %d。\n",
-			failed.Part+"/"+failed.Test, failed.Seed)
+			failed.TestID(), failed.Seed)
 		return program, failed, nil
 	}
 
@@ -315,7 +315,7 @@ func (c *Commands) findRun(
 	test, shown := runToInspect(res)
 	if test.Status == grader.Passed {
 		t.note = c.Tr("No test fails. This is a run of %s that passed, with seed %d.\n",
-			"没有失败的测试。这是 %s 的一次通过的运行，种子 %d。\n", test.Part+"/"+test.Name, shown.Seed)
+			"没有失败的测试。这是 %s 的一次通过的运行，种子 %d。\n", test.ID(), shown.Seed)
 	}
 	return program, grader.Run{Part: test.Part, Test: test.Name, Seed: shown.Seed}, nil
 }

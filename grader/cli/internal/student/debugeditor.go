@@ -99,7 +99,7 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	lab := program.Lab()
 	program.Close()
 
-	sandboxCommand := "grade debug " + wording.RunArguments(failed.Part+"/"+failed.Test, failed.Seed)
+	sandboxCommand := "grade debug " + wording.RunArguments(failed.TestID(), failed.Seed)
 	if t.file != "" {
 		sandboxCommand = "grade debug " + shell.Quote(t.file)
 	}

@@ -121,7 +121,7 @@ func (r *exerciseReport) showOutput(
 	ctx context.Context, f *gradeFlags, g *grading, program *grader.Program, res *grader.Result,
 ) (err error) {
 	if r.verdict.Test == nil {
-		isCurrent := func(t *grader.TestResult) bool { return slices.Contains(r.exercise.Tests, t.Part+"/"+t.Name) }
+		isCurrent := func(t *grader.TestResult) bool { return slices.Contains(r.exercise.Tests, t.ID()) }
 		return r.c.showOutput(ctx, &f.prints, program, res.Only(isCurrent), g.logOptions(f.show))
 	}
 

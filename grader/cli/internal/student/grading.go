@@ -235,7 +235,7 @@ func (g *grading) replayCommand(t *grader.TestResult, seed uint64) string {
 	}
 
 	// The run with the given seed comes first, and its failure ends the test (see skipNeedlessRuns).
-	name, command := t.Part+"/"+t.Name, "grade"
+	name, command := t.ID(), "grade"
 	switch {
 	case g.reference:
 		command = "grade lab check --run"

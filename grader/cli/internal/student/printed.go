@@ -28,7 +28,7 @@ func (c *Commands) showPrinted(res *grader.Result, withPassed bool) {
 		}
 		for _, run := range t.Runs {
 			if run.Status == t.Status {
-				c.writePrinted(t.Part+"/"+t.Name, run.Seed, run.Printed)
+				c.writePrinted(t.ID(), run.Seed, run.Printed)
 				break
 			}
 		}

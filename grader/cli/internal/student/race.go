@@ -162,7 +162,7 @@ func (c *Commands) printRaces(res *explain.RaceResult, g *grading, full, interru
 func testsOf(runs []grader.Run) string {
 	var tests []string
 	for _, run := range runs {
-		tests = append(tests, run.Part+"/"+run.Test)
+		tests = append(tests, run.TestID())
 	}
 	return strings.Join(slices.Compact(tests), ", ")
 }

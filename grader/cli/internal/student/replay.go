@@ -341,7 +341,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 		return err
 	}
 	tr, _ := chooseRun(res)
-	p := &replayOutcome{name: tr.Part + "/" + tr.Name, program: program, test: tr, failure: new(grader.Reproducer)}
+	p := &replayOutcome{name: tr.ID(), program: program, test: tr, failure: new(grader.Reproducer)}
 	p.logOptions = g.logOptions(f.show)
 	if tr.Failure != nil {
 		p.failure, err = program.Reproducer(tr)
@@ -364,7 +364,7 @@ func (c *Commands) checkSingleTest(program *grader.Program, spec grader.Spec) er
 
 	var names []string
 	for _, r := range runs {
-		names = append(names, r.Part+"/"+r.Test)
+		names = append(names, r.TestID())
 	}
 	return i18n.Errorf("replay repeats one test, but %d are selected: %s. Name one of them",
 		"replay 只重现一项测试，却选中了 %d 项：%s。请指定其中一项", len(names), report.TestNames(names, c.Lang))

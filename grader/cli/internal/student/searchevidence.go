@@ -42,7 +42,7 @@ func (g *grading) evidenceStore(p *grader.Program) evidence.Store {
 // recordOf returns the runs of the visible result res.
 func (g *grading) recordOf(res *grader.Result) (r evidence.Record) {
 	for _, t := range g.searchedTests(res) {
-		series := evidence.Series{Method: evidence.Seeds, Name: testName(t)}
+		series := evidence.Series{Method: evidence.Seeds, Name: t.ID()}
 		add := func(o evidence.Outcome, seed uint64) { r.Add(o, series, seed, seed) }
 		if t.Status == grader.Failed && t.Failure != nil && t.Failure.Seed != 0 {
 			add(evidence.Failed, t.Failure.Seed)
@@ -102,7 +102,7 @@ func (g *grading) recordOfRaces(ctx context.Context, p *grader.Program, runs []g
 		addRaceRun(&r, run)
 
 		// A default grading also runs seed 1, so it reports a failure of that seed itself.
-		test := run.Part + "/" + run.Test
+		test := run.TestID()
 		if !run.Failed || run.Seed == 1 || isRepeated[test] {
 			continue
 		}
@@ -124,7 +124,7 @@ func addRaceRun(r *evidence.Record, run grader.RaceRun) {
 	case run.Cut || run.Failed: // a violation ends a run early too
 		outcome = evidence.Cut
 	}
-	r.Add(outcome, evidence.Series{Method: evidence.Races, Name: run.Part + "/" + run.Test}, run.Seed, run.Seed)
+	r.Add(outcome, evidence.Series{Method: evidence.Races, Name: run.TestID()}, run.Seed, run.Seed)
 }
 
 // addFailedScenario adds the find of a hunt. `file` is its script, or "" if that couldn't be saved.
@@ -139,7 +139,7 @@ func addFailedScenario(r *evidence.Record, seed uint64, scenario int, file strin
 func (f *find) record() (r evidence.Record) {
 	switch {
 	case f.method != evidence.Hunt:
-		r.Add(evidence.Failed, evidence.Series{Method: f.method, Name: testName(f.test)}, f.seed, f.seed)
+		r.Add(evidence.Failed, evidence.Series{Method: f.method, Name: f.test.ID()}, f.seed, f.seed)
 	case !f.isRepeated || f.file != "": // in new code, only the script is known to fail, and not its scenario
 		addFailedScenario(&r, f.huntSeed, f.scenario, f.file)
 	}

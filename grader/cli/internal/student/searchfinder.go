@@ -69,7 +69,7 @@ const retrySeeds = 10
 
 // retry looks for an earlier find in the current code. It returns nil if the find is gone.
 func (fd *finder) retry(ctx context.Context, earlier *find) (again *find, err error) {
-	tests := []string{testName(earlier.test)}
+	tests := []string{earlier.test.ID()}
 	switch earlier.method {
 	case evidence.Races:
 		again, err = fd.tryRaces(ctx, tests, earlier.seed, new(evidence.Record))
@@ -96,7 +96,7 @@ func (fd *finder) spec(tests []string, seed uint64, seeds int) grader.Spec {
 func (fd *finder) tryRaces(ctx context.Context, tests []string, seed uint64, clean *evidence.Record) (*find, error) {
 	runs, err := grader.CheckRaces(ctx, fd.program, fd.spec(tests, seed, 1), fd.options())
 	for i, run := range runs {
-		if run.Part+"/"+run.Test != tests[i] {
+		if run.TestID() != tests[i] {
 			break // an earlier run was interrupted
 		}
 		if len(run.Races) > 0 {

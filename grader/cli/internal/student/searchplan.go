@@ -153,7 +153,7 @@ func (g *grading) planSearch(p *grader.Program, res *grader.Result, work float64
 	checksRaces := len(res.Races()) == 0
 	testsWork, testsLength := 0.0, sim.Second // never 0
 	for _, t := range tests {
-		test := searchSeries{testName(t), float64(t.Runs[0].Fuel) + setupWork}
+		test := searchSeries{t.ID(), float64(t.Runs[0].Fuel) + setupWork}
 		testsWork += test.work
 		testsLength += t.Runs[0].Virtual
 
@@ -227,21 +227,19 @@ func (g *grading) searchedTests(res *grader.Result) (tests []*grader.TestResult)
 	canFail := map[string]bool{}
 	for _, part := range allFailed.Parts {
 		for _, t := range part.Tests {
-			canFail[testName(&t)] = t.Status == grader.Failed
+			canFail[t.ID()] = t.Status == grader.Failed
 		}
 	}
 
 	for _, part := range res.Parts {
 		for i := range part.Tests {
-			if t := &part.Tests[i]; len(t.Runs) > 0 && canFail[testName(t)] {
+			if t := &part.Tests[i]; len(t.Runs) > 0 && canFail[t.ID()] {
 				tests = append(tests, t)
 			}
 		}
 	}
 	return tests
 }
-
-func testName(t *grader.TestResult) string { return t.Part + "/" + t.Name }
 
 // isExtraTest reports whether the code comes from MIT's course, and that course lacks the test.
 func isExtraTest(t *grader.TestResult) bool { return t.InCourse != nil && !*t.InCourse }

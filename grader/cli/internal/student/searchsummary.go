@@ -58,7 +58,7 @@ func (g *grading) summarize(p *grader.Program, res *grader.Result, r *evidence.R
 		if isExtraTest(t) {
 			group, usual = &s.extra, &usualExtra
 		}
-		group.add(r.Set(evidence.Passed, evidence.Series{Method: evidence.Seeds, Name: testName(t)}).Len())
+		group.add(r.Set(evidence.Passed, evidence.Series{Method: evidence.Seeds, Name: t.ID()}).Len())
 		usual.add(g.defaultSeeds(p, t))
 		s.inCourse = s.inCourse || (t.InCourse != nil && *t.InCourse)
 
@@ -66,7 +66,7 @@ func (g *grading) summarize(p *grader.Program, res *grader.Result, r *evidence.R
 			continue
 		}
 		s.raceTests++
-		switch races := (evidence.Series{Method: evidence.Races, Name: testName(t)}); {
+		switch races := (evidence.Series{Method: evidence.Races, Name: t.ID()}); {
 		case r.Set(evidence.Passed, races) != nil:
 			s.checked++
 		case r.Set(evidence.Cut, races) != nil:
@@ -108,7 +108,7 @@ func (g *grading) defaultSeeds(p *grader.Program, t *grader.TestResult) int {
 func (g *grading) firstFind(tests []*grader.TestResult, hunts bool, r *evidence.Record) (command string, isRace bool) {
 	firstIn := func(m evidence.Method) (t *grader.TestResult, seed uint64) {
 		for _, t := range tests {
-			if failed := r.Set(evidence.Failed, evidence.Series{Method: m, Name: testName(t)}); failed != nil {
+			if failed := r.Set(evidence.Failed, evidence.Series{Method: m, Name: t.ID()}); failed != nil {
 				return &grader.TestResult{Part: t.Part, Name: t.Name}, failed[0].First
 			}
 		}
@@ -123,7 +123,7 @@ func (g *grading) firstFind(tests []*grader.TestResult, hunts bool, r *evidence.
 		return g.scenarioCommand(seed, scenario, r.Scripts[huntFileName(seed, scenario)]), false
 	}
 	if t, seed := firstIn(evidence.Races); t != nil {
-		return g.withFlags(grader.Race{Test: testName(t), Seed: seed}.Command()), true
+		return g.withFlags(grader.Race{Test: t.ID(), Seed: seed}.Command()), true
 	}
 	return "", false
 }

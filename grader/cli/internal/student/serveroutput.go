@@ -101,7 +101,7 @@ func (c *Commands) showOutput(
 func (c *Commands) copyOutput(
 	ctx context.Context, w io.Writer, p *grader.Program, t *grader.TestResult, run *grader.RunResult,
 ) error {
-	name := session.Printable(t.Part + "/" + t.Name)
+	name := session.Printable(t.ID())
 	if run.Output == 0 {
 		c.Note("\nYour code prints nothing in %s, seed %d.\n", "\n你的代码在 %s（种子 %d）中没有输出。\n", name, run.Seed)
 		fmt.Fprint(c.Stderr, session.Fit(c.Stderr, c.Tr(

@@ -234,7 +234,7 @@ func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 		return err
 	}
 
-	name := strings.Trim(p.Test.Part+"/"+p.Test.Name, "/")
+	name := strings.Trim(p.Test.ID(), "/")
 	seed := p.Run.Seed
 	if c.JSON {
 		return session.WriteJSON(c.Stdout, struct {

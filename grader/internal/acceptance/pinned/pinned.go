@@ -129,7 +129,7 @@ func pinRuns(t *testing.T, lab string, files fs.FS, now pins.Pins) {
 
 	for _, part := range result.Parts {
 		for _, test := range part.Tests {
-			subject := lab + "/" + test.Part + "/" + test.Name
+			subject := lab + "/" + test.ID()
 			row := now[subject]
 			for _, run := range test.Runs {
 				row.Runs = strings.TrimSpace(row.Runs + " " + run.Hash)

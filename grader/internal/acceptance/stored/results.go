@@ -47,7 +47,7 @@ func (g *Grading) Report(o report.Options) string {
 	}
 	o.Code, o.Hints = code, 1
 	o.Replay = func(t *grader.TestResult, seed uint64) string {
-		return "grade " + wording.RunArguments(t.Part+"/"+t.Name, seed)
+		return "grade " + wording.RunArguments(t.ID(), seed)
 	}
 
 	if g.Result != nil {

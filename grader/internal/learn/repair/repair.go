@@ -69,7 +69,7 @@ func judgeRepair(ctx context.Context, j judge, res *grader.Result, ownTest strin
 	}
 
 	failed := report.FixFirst(res)
-	if failed.Part+"/"+failed.Name == ownTest {
+	if failed.ID() == ownTest {
 		return failedVerdict(res, failed, i18n.New("The test still fails", "测试还是失败")), nil
 	}
 	return failedVerdict(res, failed, i18n.New(
