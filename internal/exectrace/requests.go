@@ -162,7 +162,7 @@ func (w *requestTracker) beginHandler(t *Trace, handler, previous int32, id requ
 
 // IsReply reports whether a RecSend record is for a reply. Such a record stores the kind of message in the field Term.
 // The record may be nil.
-func IsReply(send *sim.Record) bool { return send != nil && sim.MsgKind(send.Term) == sim.MsgReply }
+func IsReply(send *sim.Record) bool { return send != nil && send.MsgKind() == sim.MsgReply }
 
 func (w *requestTracker) watchSend(t *Trace, rec *sim.Record, at int) {
 	if !IsReply(rec) {

@@ -436,7 +436,7 @@ func TestCourseDelaysRequests(t *testing.T) {
 		switch r.Kind {
 		case sim.RecSend:
 			sent[r.ID] = r.T
-			kinds[r.ID] = sim.MsgKind(r.Term) // RecSend stores the kind of message in Term
+			kinds[r.ID] = r.MsgKind()
 		case sim.RecReceive:
 			switch d := r.T - sent[r.ID]; {
 			case kinds[r.ID] == sim.MsgCall:

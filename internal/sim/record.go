@@ -68,6 +68,9 @@ type Record struct {
 	Entries []LogEntry
 }
 
+// MsgKind returns the kind of the message that a RecSend record sends. Such a record stores it in Term.
+func (r *Record) MsgKind() MsgKind { return MsgKind(r.Term) }
+
 // A Watcher receives every record as it happens, in order. The Record is reused after Watch returns, so a Watcher must
 // copy any data that it keeps. Only byte slices are safe to keep, because they are never modified.
 type Watcher interface {

@@ -152,7 +152,7 @@ func (t rawTrace) checkSends(at int, object string) error {
 		if r == nil || r.Kind != sim.RecSend {
 			continue
 		}
-		if sim.MsgKind(r.Term) == sim.MsgReply || !includesObject([]string{r.Name}, object) {
+		if r.MsgKind() == sim.MsgReply || !includesObject([]string{r.Name}, object) {
 			return fmt.Errorf("the goroutine's next message is a %s of the kind %d", r.Name, r.Term)
 		}
 		return nil

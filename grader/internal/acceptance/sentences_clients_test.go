@@ -112,7 +112,7 @@ func (c *claim) requireHandler(what string, match func(begin, end *runEvent) boo
 			return
 		}
 	}
-	sends := filter(c.eventsOf(c.server, sim.RecSend), func(e *runEvent) bool { return sim.MsgKind(e.Term) == sim.MsgReply })
+	sends := filter(c.eventsOf(c.server, sim.RecSend), func(e *runEvent) bool { return e.MsgKind() == sim.MsgReply })
 	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), func(e *runEvent) bool {
 		return !strings.HasPrefix(e.Name, "Raft.") && match(e, findFirst(sends, func(reply *runEvent) bool { return reply.Call == e.ID }))
 	}), "the server has a request that %s", what)

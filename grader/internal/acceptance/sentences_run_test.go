@@ -77,7 +77,7 @@ func newFailedRun(trace *sim.Trace, end sim.Time, stack string) (*failedRun, err
 			}
 			// A RecSend record uses its field Term to distinguish requests from replies. For a reply, Call is the ID
 			// of the request.
-			if sim.MsgKind(e.Term) == sim.MsgReply {
+			if e.MsgKind() == sim.MsgReply {
 				m.request = byID[e.Call]
 			}
 			byID[e.ID] = m

@@ -203,7 +203,7 @@ func (f *situationFinder) send(r sim.Record) {
 		if m.operation != nil && !m.fromLeader && len(f.servers) == f.groupSize && bytes.Contains(r.Data, []byte("OK")) {
 			f.noteRetry(m.operation, s) // a follower has found the request in its table of duplicates
 		}
-	case (r.Name == "ShardKV.Fetch" || r.Name == "ShardKV.Arrive") && sim.MsgKind(r.Term) != sim.MsgReply:
+	case (r.Name == "ShardKV.Fetch" || r.Name == "ShardKV.Arrive") && r.MsgKind() != sim.MsgReply:
 		config := payload.Scan(r.Data).Numbers[0].Value
 		crashed := max(f.configAtCrash[r.Node/f.groupSize], f.configAtCrash[r.Peer/f.groupSize])
 		f.note("a clerk's request arrives during a move", config <= f.configAtOperation)
@@ -227,7 +227,7 @@ func (f *situationFinder) receive(m *tracedMessage) {
 	s := f.servers[m.Peer]
 	s.receiving = m.Name
 	if o == nil {
-		isAcknowledgment := m.Name == "Raft.AppendEntries" && sim.MsgKind(m.Term) == sim.MsgReply && m.senderTerm == s.term
+		isAcknowledgment := m.Name == "Raft.AppendEntries" && m.MsgKind() == sim.MsgReply && m.senderTerm == s.term
 		f.note("an old acknowledgment reaches a replaced leader during a read", isAcknowledgment && s.waiting[s.lateRead])
 		return
 	}

@@ -199,11 +199,11 @@ func (c *traceChecker) hasValue(r *sim.Record, field string, value any) bool {
 // isCall reports whether r sends a request whose RPC name contains the given string. A RecSend record uses its field
 // Term to distinguish requests from replies.
 func isCall(r *sim.Record, method string) bool {
-	return r.Kind == sim.RecSend && sim.MsgKind(r.Term) == sim.MsgCall && strings.Contains(r.Name, method)
+	return r.Kind == sim.RecSend && r.MsgKind() == sim.MsgCall && strings.Contains(r.Name, method)
 }
 
 func isReply(r *sim.Record, method string) bool {
-	return r.Kind == sim.RecSend && sim.MsgKind(r.Term) == sim.MsgReply && strings.Contains(r.Name, method)
+	return r.Kind == sim.RecSend && r.MsgKind() == sim.MsgReply && strings.Contains(r.Name, method)
 }
 
 // showsLeader reports whether a record is a result of GetState or Start in which the server claims to be the leader of

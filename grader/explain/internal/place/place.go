@@ -81,7 +81,7 @@ func newPlace(t *exectrace.Trace, at int, part token.Pos, verb grader.Verb, obje
 // [exectrace.Request.Sent].
 func SendsRPC(t *exectrace.Trace, sent int) *Place {
 	rec := t.Record(sent)
-	if rec == nil || rec.Kind != sim.RecSend || sim.MsgKind(rec.Term) == sim.MsgReply {
+	if rec == nil || rec.Kind != sim.RecSend || rec.MsgKind() == sim.MsgReply {
 		return nil
 	}
 

@@ -180,7 +180,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		e.leads = r.Flag
 		e.data = start
 	case sim.RecSend:
-		e.msg = sim.MsgKind(r.Term) // a RecSend stores the kind of message in Term
+		e.msg = r.MsgKind()
 		tl.sends[r.ID] = tl.dropped + len(tl.events)
 	case sim.RecDrop:
 		if m := tl.sendEvent(r.ID); m != nil && r.Name != sim.DropStale {

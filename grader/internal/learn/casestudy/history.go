@@ -200,7 +200,7 @@ func (h *history) addEffect(s *step, at int, r sim.Record) {
 			return
 		}
 		m := &message{method: strings.TrimPrefix(r.Name, "Raft."), from: r.Node, fields: values[0].Fields}
-		if sim.MsgKind(r.Term) == sim.MsgReply {
+		if r.MsgKind() == sim.MsgReply {
 			// The handlers of the clinic's server never block, so a reply leaves in the step of its request.
 			m.request, s.reply = s.received, m
 		} else if m.method == "RequestVote" {
