@@ -124,8 +124,8 @@ CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is
 check test-all: export QUALITY ?= 1
 check test-all: export GOFLAGS += -buildvcs=false
 
-# `make check` runs one slice of the long tests, and those that failed last (see internal/dev/tier). With this number of
-# slices, CI takes about an hour on two cores. .github/workflows/ci.yml runs each slice as a job.
+# `make check` runs one slice of the long tests, and those that failed last (see internal/dev/tier). This number of
+# slices keeps CI within its time (see docs/maintaining.md). .github/workflows/ci.yml has a job for each.
 SLICES = 6
 SLICE ?= 1
 check: export RAFTLAB_SLICE = $(if $(filter all,$(SLICE)),all,$(SLICE)/$(SLICES))

@@ -80,7 +80,7 @@ func printSlice(w io.Writer, slice tier.Slice) {
 	}
 	fmt.Fprintf(w, "Slice %d of %d of commit %s\n", slice.Number, slice.Count, slice.Commit)
 	for _, f := range slice.Failures {
-		fmt.Fprintln(w, "Repeating", strings.TrimPrefix(f.String(), module))
+		fmt.Fprintln(w, "Failed last time:", strings.TrimPrefix(f.String(), module))
 	}
 }
 
