@@ -35,20 +35,23 @@ func TestGoLineOfTheGeneratedModule(t *testing.T) {
 
 func TestANewerGoIsNotTheStudentsFault(t *testing.T) {
 	for _, c := range []struct {
-		imported, release string
-		want              submission.Kind
+		imported, line, release string
+		want                    submission.Kind
 	}{
-		{"uuid", "go1.26.3", submission.Unsupported},
-		{"container/deque", "go1.27.5", submission.Unsupported},
-		{"container/deque", "go1.28.0", submission.Unsupported},
-		{"image/png", "go1.28.0", submission.Refused},
-		{"os/exec", "go1.28.0", submission.Refused},
-		{"crypto/internal/new", "go1.28.0", submission.Refused},
-		{"util", "go1.27.5", submission.Refused},
+		{"uuid", "1.22", "go1.26.3", submission.Unsupported},
+		{"container/deque", "1.28", "go1.27.5", submission.Unsupported},
+		{"container/deque", "1.22", "go1.28.0", submission.Unsupported},
+		{"strngs", "1.22", "go1.27.5", submission.Compile},
+		{"strngs", "1.27.9", "go1.27.5", submission.Compile},
+		{"image/png", "1.22", "go1.28.0", submission.Refused},
+		{"os/exec", "1.22", "go1.28.0", submission.Refused},
+		{"crypto/internal/new", "1.22", "go1.28.0", submission.Refused},
+		{"util", "1.22", "go1.27.5", submission.Refused},
 	} {
 		_, err := submission.Prepare(submission.Source{
 			Lab: labNamed(t, ""), GoVersion: c.release, Files: labFiles(t, map[string]string{
 				"raft/x.go": `package raft; import _ "` + c.imported + `"`, "util/util.go": "package util",
+				"go.mod": "module example.com/lab\n\ngo " + c.line + "\n",
 			}),
 		})
 		if kind, text := kindOf(t, err); kind != c.want {

@@ -93,7 +93,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 		c.checkStudentImport(p, f, spec, imp)
 	case imp[0] != '.' && !isStandard(imp):
 		c.checkDependencyImport(p, f, spec, imp)
-	case c.noteLaterGo(f, spec, imp):
+	case c.noteUnknownPackage(f, spec, imp):
 	default:
 		c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 			"import %q is not allowed: %v",
@@ -101,15 +101,23 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	}
 }
 
-// noteLaterGo reports whether a refused import may be a standard package of a later Go. If so, it records the problem.
-func (c *checker) noteLaterGo(f *file, spec *ast.ImportSpec, imp string) bool {
+// noteUnknownPackage reports whether a refused import is misspelled, or is a standard package of a later Go. If so, it
+// records the problem.
+func (c *checker) noteUnknownPackage(f *file, spec *ast.ImportSpec, imp string) bool {
 	mayBeLater, reason, advice := c.folder.laterGoProblem(imp)
 	// A student who has such a folder has only left out the module's name.
 	isOwn := addedInGo[imp] == 0 && mayBeLater && c.folder.list(path.Join(c.layout.root, imp)) != nil
 	if !mayBeLater || isOwn {
 		return false
 	}
-	c.tooNew.add(f.problem(spec.Path.Pos(), i18n.Sprintf("can't import %q: %v", "无法导入 %q：%v", imp, reason), advice))
+
+	// We know all packages of the Go that go.mod names, unless that Go or the compiler is later than the tested one.
+	list, goLine := &c.tooNew, c.layout.mod.goLine
+	isKnownGo := goLine != "" && !needsNewerGo(goLine, c.folder.goVersion) && GoMinor(c.folder.goVersion) <= GoMinor(gorelease.Tested)
+	if isKnownGo && addedInGo[imp] == 0 {
+		list, advice = &c.compileErrors, i18n.New("Check the spelling of the import path.", "请检查导入路径的拼写。")
+	}
+	list.add(f.problem(spec.Path.Pos(), i18n.Sprintf("can't import %q: %v", "无法导入 %q：%v", imp, reason), advice))
 	return true
 }
 
