@@ -38,18 +38,31 @@ func checkFreeDays(file string, course *batch.Course) error {
 		shared, course.Late.FreeDays, file)
 }
 
-// ignoredExtensions returns a warning for each table of extensions next to the course file of a lab.
-func ignoredExtensions(file string) (warnings []i18n.Text, err error) {
-	course, err := ReadCourse(file)
-	if err != nil || semester.SharedSettingsOf(file) == "" {
+// checkIgnored returns an error if the autograder would ignore an exception, or a table of extensions next to the course
+// file of a lab.
+func checkIgnored(file string, course *batch.Course) error {
+	settings, err := readSettings(file)
+	if err != nil {
+		return err
+	}
+	if ignored := settings.Gradescope(); len(ignored.Keys) > 0 {
+		return i18n.Errorf("%s: %v", "%s：%v", file, ignored.Message())
+	}
+	if tables := course.ExtensionTables(filepath.Dir(file)); tables != nil && semester.SharedSettingsOf(file) != "" {
+		return i18n.Errorf(
+			"the autograder can't read the extensions in %s: %s. Move each to %s, as an exception with due "+
+				"under the student's email address",
+			"自动评分器无法读取 %s 里的延期：%s。请按学生的邮箱把每项延期改写成 %s 里带 due 的例外",
+			tables[0].File, strings.Join(tables[0].Students, ", "), file)
+	}
+	return nil
+}
+
+// readSettings returns the settings of a course file as they are written, with those that its course shares.
+func readSettings(file string) (coursefile.Settings, error) {
+	data, err := semester.CourseText(file)
+	if err != nil {
 		return nil, err
 	}
-	for _, t := range course.ExtensionTables(filepath.Dir(file)) {
-		warnings = append(warnings, i18n.Sprintf(
-			"Warning: the autograder ignores the extensions in %s: %s. Add each to %s as an exception with due, "+
-				"under the student's email address, and build the autograder again",
-			"警告：自动评分器会忽略 %s 里的延期：%s。请按学生的邮箱把每项延期写成 %s 里带 due 的例外，再重新生成自动评分器",
-			t.File, strings.Join(t.Students, ", "), file))
-	}
-	return warnings, nil
+	return coursefile.Decode(string(data))
 }

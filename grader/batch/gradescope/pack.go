@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/internal/course/coursefile"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
@@ -41,27 +40,22 @@ type Contents struct {
 	Getenv func(string) string
 }
 
-// IgnoredSettings returns warnings about the settings and extensions that may have no effect in an autograder.
-func (c Contents) IgnoredSettings() (warnings []i18n.Text, err error) {
+// Warnings describes the settings that may have no effect in an autograder. Pack refuses those that would certainly lose
+// their effect on a grade.
+func (c Contents) Warnings() (warnings []i18n.Text, err error) {
 	if c.Course == "" {
 		return nil, nil
 	}
-	data, err := semester.CourseText(c.Course)
+	settings, err := readSettings(c.Course)
 	if err != nil {
 		return nil, err
 	}
-
-	settings, err := coursefile.Decode(string(data))
-	if err != nil {
-		return nil, err
-	}
-	for _, f := range append(settings.Check(), settings.Gradescope(), settings.GradescopeNames()) {
+	for _, f := range append(settings.Check(), settings.GradescopeNames()) {
 		if len(f.Keys) > 0 {
 			warnings = append(warnings, f.Message())
 		}
 	}
-	extensions, err := ignoredExtensions(c.Course)
-	return append(warnings, extensions...), err
+	return warnings, nil
 }
 
 var (
@@ -168,7 +162,7 @@ func packCourse(c *Contents, put func(name string, mode fs.FileMode, b []byte) e
 	if err != nil {
 		return err
 	}
-	if err := checkFreeDays(c.Course, course); err != nil {
+	if err := cmp.Or(checkFreeDays(c.Course, course), checkIgnored(c.Course, course)); err != nil {
 		return err
 	}
 	if err := put("grade.toml", 0o644, text); err != nil {

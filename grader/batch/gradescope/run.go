@@ -396,10 +396,6 @@ func seedEntry(spec batch.Spec, lang string) map[string]any {
 func exportGrade(
 	store *batch.Store, course *batch.Course, lab *grader.Lab, now time.Time,
 ) (fields map[string]any, _ *batch.Grade, _ error) {
-	// Gradescope needs a score for each submission, so an excused student who submits gets one too.
-	for _, s := range course.Students {
-		s.Excused = false
-	}
 	book, err := batch.MakeGradeBook(store, course, lab)
 	if err != nil {
 		return nil, nil, err

@@ -97,11 +97,11 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		return err
 	}
 
-	ignored, err := content.IgnoredSettings()
+	warnings, err := content.Warnings()
 	if err != nil {
 		return err
 	}
-	for _, warning := range ignored {
+	for _, warning := range warnings {
 		fmt.Fprintln(c.Stderr, session.Printable(warning.In(c.Lang)))
 	}
 	if len(course.Students) > 0 {

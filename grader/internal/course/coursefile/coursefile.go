@@ -112,18 +112,21 @@ func (s Settings) Check() []Finding {
 	return all
 }
 
-// Gradescope returns a finding for the settings that a Gradescope autograder ignores, because it sees only one team's
-// submissions.
+// Gradescope returns a finding for the settings that change a grade, but that a Gradescope autograder would ignore. It
+// sees only one team's submissions, and must give each a score.
 func (s Settings) Gradescope() Finding {
-	keys := s.keysMatching(".+", "assignment", "given", "groups")
+	keys := s.keysMatching(".+", "groups")
 	students := s.table("students")
 	for _, name := range slices.Sorted(maps.Keys(students)) {
-		for _, key := range students.table(name).keysMatching(".+", "attempt", "attempts", "submitted", "team", "same_as") {
+		rules := students.table(name)
+		ignored := rules.keysMatching(".+", "attempt", "attempts", "submitted", "team", "same_as")
+		for _, key := range append(ignored, rules.keysMatching("true", "excused")...) {
 			keys = append(keys, "students."+name+"."+key)
 		}
 	}
-	return Finding{"not-on-gradescope", keys, i18n.New("No effect on Gradescope", "在 Gradescope 上没有效果"),
-		i18n.New("Choose submissions and teams there, or set the student's due or points", "请在那里选择提交和小组，或为学生设置 due 或 points")}
+	return Finding{"not-on-gradescope", keys, i18n.New("The autograder can't apply these settings", "自动评分器无法采用这些设置"),
+		i18n.New("Delete them. Choose submissions and teams in Gradescope, excuse students in your grade book, or set their due or points",
+			"请删除它们。请在 Gradescope 里选择提交和小组，在成绩册里设置免修，或为学生设置 due 或 points")}
 }
 
 // GradescopeNames returns a finding for the exceptions that an autograder may fail to match to their students. A batch
