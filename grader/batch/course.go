@@ -83,8 +83,8 @@ type Course struct {
 	// ReplaceGrades lets an upload replace grades of unknown origin in the learning management system (LMS). It is a
 	// one-time decision, so it can't be set in the course file, which also applies to all later commands.
 	ReplaceGrades bool `toml:"-"`
-	// ReplaceOnly names the students whose grades in the LMS may be replaced, or is "all". These students also get a
-	// separate upload file. Unlike ReplaceGrades, it even replaces grades that were edited in the LMS after an upload.
+	// ReplaceOnly names the students whose grades in the LMS may be replaced, or is "all". Unlike ReplaceGrades, it
+	// even replaces grades that were edited in the LMS after an upload.
 	ReplaceOnly []string `toml:"-"`
 
 	// Confirm names the students whose warnings the instructor has accepted, or is "all". [Report] stops repeating

@@ -26,9 +26,12 @@
 // file. Commands can therefore be repeated, interrupted and started at the same time. A later entry can withdraw an
 // earlier input, so undoing a mistake needs no code that reverses its effects.
 //
-// The file highest.json is not derived from the ledger. It remembers earlier grades, earlier uploads, and the warnings
-// that the instructor confirmed. It changes no points, but it decides which warnings appear and which grades in the
-// LMS an upload may replace.
+// The file highest.json is not derived from the ledger. It remembers earlier grades, earlier uploads, the grades that were
+// edited in the LMS, and the warnings that the instructor confirmed. It decides which warnings appear and which grades in
+// the LMS an upload may replace. It changes no points, except that a remembered EX excuses a student.
+//
+// Nothing stored tells which grades Canvas has now. So Report writes an upload for Canvas only if the last Run with the
+// same Store was given an export of the last hour.
 //
 // A course folder holds the files of a whole semester. [RunSemester] keeps no history of commands for it, but rebuilds
 // each lab's ledger from these files in every run. The course also stores the records, so a new clone has the same

@@ -247,13 +247,13 @@ func (g *Grade) testsIn(res *grader.Result) []TestGrade {
 	listed := make(map[string]bool)
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
-			listed[t.Part+"/"+t.Name] = true
+			listed[t.ID()] = true
 		}
 	}
 
 	tests := slices.Clone(g.Tests)
 	for i := range tests {
-		if t := &tests[i]; !listed[t.Part+"/"+t.Name] {
+		if t := &tests[i]; !listed[t.ID()] {
 			t.Points, t.floorPoints = 0, 0
 		}
 	}
@@ -272,7 +272,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 
 	grades := make(map[string]TestGrade, len(g.Tests))
 	for _, t := range g.Tests {
-		grades[t.Part+"/"+t.Name] = g.visibleTest(t, hideTests)
+		grades[t.ID()] = g.visibleTest(t, hideTests)
 	}
 
 	hidden := 0
@@ -283,7 +283,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 		part.Max = 0
 
 		for _, t := range p.Tests {
-			tg, counts := grades[t.Part+"/"+t.Name]
+			tg, counts := grades[t.ID()]
 			// If the lab's parts have separate deadlines, this test's grade may come from another of the student's
 			// submissions than g.record. The test may not have run for that submission.
 			ran := tg.result != nil || tg.FullMarks

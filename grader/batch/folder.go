@@ -94,13 +94,15 @@ type folder struct {
 	partChoices  map[*roster.Student][]partChoice  // the attempts that the instructor chose for single parts
 	unknownNames []string                          // names in the course file that match no student
 
-	// excusedInLMS has the students whose grade in Canvas is EX. It is set by gradeBook.
-	excusedInLMS map[*roster.Student]bool
-	// excusedLeavers were excused when they left the course. The newest export has no row that could show their EX.
-	excusedLeavers []*roster.Student
+	// recall sets these fields. All maps are keyed by student ID.
+	storedStates        map[string]reviewState // before this command
+	lmsStates           map[string]lmsState    // the uploader updates them
+	confirmed, replaced map[string]bool        // the students whom --confirm and --replace-grades name
 
-	confirmedVanished []string // the IDs after --confirm that only the history of uploads still has
-	neededElsewhere   secrets  // withheld even if the lab is closed, because an open lab of the course shares them
+	// excusedInLMS has the students whose grade in Canvas is EX or N/A. It is set by gradeBook.
+	excusedInLMS map[*roster.Student]bool
+
+	neededElsewhere secrets // withheld even if the lab is closed, because an open lab of the course shares them
 }
 
 // open computes the state of the results folder from its stored log of inputs.
@@ -109,7 +111,10 @@ func (s *Store) open(c *Course) (*folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.derive(log, c)
+	f, err := s.derive(log, c)
+	states, _ := s.readReviewStates() // the commands that replace the file report the error
+	f.recall(states)
+	return f, err
 }
 
 // openGraded is like open, but fails if no batch has run in the folder.
@@ -133,30 +138,7 @@ func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
 		return f.isUnusable(submission)
 	})
 	f.findExceptions()
-	f.separateVanished()
 	return f, err
-}
-
-// separateVanished moves the IDs of students who vanished with a withdrawn file from Course.Confirm to
-// f.confirmedVanished. A note can still name such a student, but all other names must be in the roster.
-func (f *folder) separateVanished() {
-	if len(f.course.Confirm) == 0 {
-		return
-	}
-
-	states, _ := f.store.readReviewStates() // newReview reports the error
-	course := *f.course                     // the caller's course must not change
-	course.Confirm = nil
-	for _, name := range f.course.Confirm {
-		if s, _ := f.Find(name); s == nil && name != everyone && states[name].Uploads != nil {
-			f.confirmedVanished = append(f.confirmedVanished, name)
-		} else {
-			course.Confirm = append(course.Confirm, name)
-		}
-	}
-	if f.confirmedVanished != nil {
-		f.course = &course
-	}
 }
 
 // setLog replaces the ledger and updates f.recordKeys and f.spec. It does not rebuild the roster, so the new ledger

@@ -44,6 +44,8 @@ type GradeBook struct {
 	Repeated []i18n.Text `json:"-"`
 	// Uploads are the files with grades for learning management systems.
 	Uploads []*Upload `json:"uploads,omitempty"`
+	// NeedsExport means that the class is in Canvas, but there is no upload, because the command was given no recent export.
+	NeedsExport bool `json:"-"`
 	// Waiting describes what the uploads leave out until the open questions are resolved.
 	Waiting semester.Waiting `json:"waiting"`
 	// Files lists the files that Report wrote, sorted and relative to the results folder. A * stands for each
@@ -60,7 +62,8 @@ type GradeBook struct {
 	getsReport map[bookRow]bool
 	hasReport  map[bookRow]bool // the students who have received the same feedback with an earlier upload
 	options    reportOptions
-	stamps     *stamps // nil unless Report is writing the files
+	kept       []semester.KeptGrade // the exported grades that differ from ours, and stay; set by Report
+	stamps     *stamps              // nil unless Report is writing the files
 }
 
 // reportOptions change how a grade book is reviewed and written. A single lab uses the zero value, and RunSemester sets
@@ -274,13 +277,15 @@ type Upload struct {
 	System lms.System `json:"system"`
 	lms.Upload
 	Students []StudentChange `json:"students"`
+	// DeliveredReports counts the reports that the feedback leaves out, because the export shows their grades.
+	DeliveredReports int `json:"deliveredReports,omitempty"`
 }
 
 // StudentChange describes the effect of an upload on one student's grade.
 type StudentChange struct {
 	ID string `json:"id"`
 	lms.Change
-	Nothing bool `json:"nothing,omitempty"` // the student submitted nothing, so the new grade is 0 or EX
+	Nothing bool `json:"nothing,omitempty"` // the student submitted nothing
 	// Doubted marks a row that is in the file despite an open question, because an earlier upload already had it.
 	Doubted bool `json:"doubted,omitempty"`
 }

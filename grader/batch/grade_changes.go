@@ -89,7 +89,7 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 // whyExcused names the source that excuses a student.
 func (f *folder) whyExcused(g *Grade) i18n.Text {
 	if f.excusedInLMS[g.student] {
-		return i18n.New("the grade book has EX", "成绩册里是 EX")
+		return i18n.New("the grade book has EX or N/A", "成绩册里是 EX 或 N/A")
 	}
 	return i18n.New("an exception in the course file", "课程文件里的例外")
 }

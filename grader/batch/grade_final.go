@@ -9,12 +9,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/policy"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
+	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
 )
@@ -385,6 +387,20 @@ func (g *Grade) excuse() {
 	g.Points, g.Final, g.teamFinal = 0, 0, 0
 	g.Steps, g.teamSteps = nil, 0
 	g.LateDays, g.deductedDays, g.freeDaysUsed, g.penalized = 0, 0, 0, false
+}
+
+// countedPoints returns the points that count in a course's totals: those of an edit in the LMS, on the lab's scale, or
+// else g.Final.
+func (f *folder) countedPoints(g *Grade) float64 {
+	for _, system := range uploadSystems {
+		edit := f.lmsStates[g.ID].Edits[system]
+		points, err := strconv.ParseFloat(edit.Grade, 64)
+		// An edit that equals the calculated grade must not round it.
+		if err == nil && !edit.Unexplained && points != (lms.Points{Points: g.Final, Max: g.Max}).ScaledTo(edit.Max) {
+			return round(points * g.Max / edit.Max)
+		}
+	}
+	return g.Final
 }
 
 // hasPersonalPoints reports whether the instructor set or adjusted this student's points.

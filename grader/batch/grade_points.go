@@ -116,3 +116,6 @@ type TestGrade struct {
 
 	buildError *submission.Error // why the test couldn't run, even if FullMarks is set
 }
+
+// ID returns the test's full name, such as "election/initial".
+func (t TestGrade) ID() string { return t.Part + "/" + t.Name }

@@ -24,7 +24,7 @@ func (a *assignment) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 		for _, p := range r.Result.Parts {
 			for k := range p.Tests {
 				t := &p.Tests[k]
-				results[t.Part+"/"+t.Name] = t
+				results[t.ID()] = t
 			}
 		}
 	}
@@ -102,7 +102,7 @@ func factsOf(res *grader.TestResult, maxPoints float64) score.Test {
 		return score.Test{Max: maxPoints}
 	}
 
-	t := score.Test{Name: res.Part + "/" + res.Name, Max: maxPoints, Mistake: res.Mistake, InCourse: res.SetsFloor}
+	t := score.Test{Name: res.ID(), Max: maxPoints, Mistake: res.Mistake, InCourse: res.SetsFloor}
 	switch {
 	case res.Mistake != "":
 		t.Outcome = score.Latent
@@ -194,7 +194,7 @@ func (g *Grade) withholdDetails() {
 	for _, tests := range lists {
 		for _, t := range tests {
 			if t.Hidden {
-				hidden[t.Part+"/"+t.Name] = true
+				hidden[t.ID()] = true
 			}
 		}
 	}

@@ -46,6 +46,8 @@ type Class struct {
 	originalStudents []Student
 	// removed lists the students that Store.Remove took out of the class.
 	removed []ledger.Person
+	// export is the export from Canvas among the arguments, or nil.
+	export *givenExport
 	// lastTable has the cells of the spreadsheet that was read last.
 	lastTable *table.Table
 }
@@ -60,7 +62,8 @@ var errEmptyTable = i18n.Errorf("there are no students in the table. To take bac
 //   - the archive of a single student
 //   - an exported grade book, or a roster
 //
-// The result includes every student in a grade book or a roster, even without a submission.
+// The result includes every student in a grade book or a roster, even without a submission. At most one of the files may
+// be an export from Canvas.
 func FindStudents(args []string) (*Class, error) { return findStudents(args, new(Course)) }
 
 // FindStudents is like the function [FindStudents], but also reads tables in the course's encoding.
@@ -87,7 +90,9 @@ func findStudents(args []string, course *Course) (*Class, error) {
 		case info.IsDir():
 			err = c.addFolder(arg)
 		case slices.Contains(semester.TableSuffixes, strings.ToLower(filepath.Ext(arg))):
-			err = c.addTable(arg, course)
+			if err = c.addTable(arg, course); err == nil {
+				err = c.noteExport(arg, info.ModTime())
+			}
 		case archive.ByName(arg) != "":
 			err = c.addArchive(arg, downloads)
 		default:

@@ -37,15 +37,14 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		return nil, err
 	}
 
-	states, err := s.readReviewStates()
-	if err != nil {
+	if _, err := s.readReviewStates(); err != nil {
 		return nil, err
 	}
 	if err := f.saveWithCourse(c); err != nil {
 		return nil, err
 	}
 
-	r := b.newReview(states)
+	r := b.newReview()
 	if err := r.checkGrades(lab, past, now); err != nil {
 		return nil, err
 	}

@@ -116,7 +116,12 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v visibility, system lms.Syst
 
 	// A team's report is sent again if it is new to any member.
 	isUnread := func(g *Grade) bool { return !b.hasReport[bookRow{g.student, system}] }
+	reports := len(all)
 	all = slices.DeleteFunc(all, func(to feedbackAddress) bool { return !slices.ContainsFunc(readers[to], isUnread) })
+	if i := slices.IndexFunc(b.Uploads, func(u *Upload) bool { return u.System == system }); i >= 0 {
+		b.Uploads[i].DeliveredReports = reports - len(all)
+	}
+	used = used && !(system == lms.Canvas && b.NeedsExport)
 
 	if used && unreached != nil {
 		b.Notes = append(b.Notes, i18n.Sprintf(

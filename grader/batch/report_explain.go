@@ -101,6 +101,10 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		lines = append(lines, i18n.Verbatim("  ").Add(step))
 	}
 	lines = append(lines, i18n.Sprintf("Final grade: %s", "最终成绩：%s", twoDecimals(g.Final)))
+	if points := b.folder.countedPoints(g); points != g.Final {
+		lines = append(lines, i18n.Sprintf("The grade was edited in the grade book, so it counts as %s",
+			"成绩在成绩册里被改过，所以按 %s 分计算", twoDecimals(points)))
+	}
 	return append(lines, b.privateReasons(s)...), nil
 }
 

@@ -44,7 +44,7 @@ func (g *Grade) replay(kept *storedTrace, v visibility) *report.ReplayPage {
 	for _, t := range g.onlyDueParts().Tests {
 		// If the lab's parts have separate deadlines, the test's points and the stored trace may come from different
 		// submissions. Show the trace only if they come from the same one.
-		traced := t.Part+"/"+t.Name == kept.Test && t.result != nil && t.record == g.record
+		traced := t.ID() == kept.Test && t.result != nil && t.record == g.record
 		hidden := v.hideTests && t.Hidden
 		if !traced || hidden {
 			continue

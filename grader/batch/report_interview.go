@@ -65,7 +65,7 @@ func prepareInterview(ctx context.Context, program *grader.Program, res *grader.
 		if err != nil || len(trace) > maxTrace {
 			continue
 		}
-		best = &Interview{Test: r.Part + "/" + r.Test, Result: rec.Test, Questions: questions, Trace: trace}
+		best = &Interview{Test: r.TestID(), Result: rec.Test, Questions: questions, Trace: trace}
 		best.Variables, err = rec.Variables()
 		if err != nil {
 			return nil, err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // writeLists writes attempts.csv, inputs.csv and unresolved.txt. The instructor uses these files to find mistakes in
@@ -26,10 +27,10 @@ func (s *Store) writeLists(b *GradeBook) error {
 	}
 	return s.writeOrRemove(b, "unresolved.txt", "", b.Unresolved != nil, func(w *bytes.Buffer) error {
 		for _, note := range b.Unresolved {
-			fmt.Fprintln(w, note.In(b.folder.course.Feedback.Lang))
+			fmt.Fprintln(w, wording.Sanitize(note.In(b.folder.course.Feedback.Lang)))
 		}
 		if b.Waiting.Students != nil {
-			fmt.Fprintln(w, b.Waiting.Text().In(b.folder.course.Feedback.Lang))
+			fmt.Fprintln(w, wording.Sanitize(b.Waiting.Text().In(b.folder.course.Feedback.Lang)))
 		}
 		return nil
 	})

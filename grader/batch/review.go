@@ -20,78 +20,44 @@ import (
 // leave out the students whom it may affect.
 type review struct {
 	*GradeBook
-	storedStates, states map[string]reviewState   // by student ID, before and after this command
-	confirmedIDs         map[string]bool          // the IDs of the students named with --confirm
-	inDoubt              map[*roster.Student]bool // the students whose grades an open question may affect
+	states  map[string]reviewState   // by student ID, after this command
+	inDoubt map[*roster.Student]bool // the students whose grades an open question may affect
 }
 
-// wholeClass is used instead of a student ID for notes that concern no single student, such as notes about settings.
-const wholeClass = ""
-
-// newReview starts a review with the stored confirmations, and those of this command.
-func (b *GradeBook) newReview(stored map[string]reviewState) *review {
-	r := &review{
-		GradeBook:    b,
-		storedStates: stored,
-		states:       make(map[string]reviewState),
-		confirmedIDs: make(map[string]bool),
-		inDoubt:      make(map[*roster.Student]bool),
-	}
-	for _, name := range b.folder.course.Confirm {
-		students, _ := b.folder.FindAll(name) // ambiguityError already rejected unknown names
-		for _, s := range students {
-			r.confirmedIDs[s.ID] = true
-		}
-	}
-	for _, id := range b.folder.confirmedVanished {
-		r.confirmedIDs[id] = true
-	}
+// newReview starts a review with the confirmations that b's folder has recalled.
+func (b *GradeBook) newReview() *review {
+	r := &review{GradeBook: b, states: make(map[string]reviewState), inDoubt: make(map[*roster.Student]bool)}
 	r.noteUnknownAnswers()
 	return r
 }
 
-// confirms reports whether this command's --confirm covers the student with the given ID.
-func (r *review) confirms(id string) bool {
-	return r.confirmedIDs[id] || slices.Contains(r.folder.course.Confirm, everyone)
-}
-
-// isConfirmed reports whether the instructor accepted a warning, now or earlier. Unlike updateConfirmation, it records
-// nothing.
-func (r *review) isConfirmed(studentID, noteID, subject string) bool {
-	key := noteKey(noteID, subject)
-	accepted, shown := r.storedStates[studentID].Notes[key]
-	return accepted || (shown && (r.confirms(studentID) || r.answers(studentID, key)))
-}
-
 // wasAsked reports whether the previous command has shown a warning, or found it confirmed.
 func (r *review) wasAsked(studentID, noteID, subject string) bool {
-	return hasKey(r.storedStates[studentID].Notes, noteKey(noteID, subject))
-}
-
-// wasOpen reports whether the previous command has left a question open.
-func (r *review) wasOpen(studentID, noteID, subject string) bool {
-	accepted, shown := r.storedStates[studentID].Notes[noteKey(noteID, subject)]
-	return shown && !accepted
+	return hasKey(r.folder.storedStates[studentID].Notes, noteKey(noteID, subject))
 }
 
 // updateConfirmation records that the warning noteID applies to a student, and reports whether the instructor accepted
 // it, now or earlier. `subject` names what the warning is about, such as "teams.csv". The flag --confirm accepts only
 // warnings that an earlier command showed, so that none is accepted unseen.
 func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
-	key := noteKey(noteID, subject)
+	isConfirmed := r.folder.isConfirmed(studentID, noteID, subject)
+	r.setConfirmation(studentID, noteKey(noteID, subject), isConfirmed)
+	return isConfirmed
+}
+
+func (r *review) setConfirmation(studentID, key string, isConfirmed bool) {
 	state := r.states[studentID]
 	if state.Notes == nil {
 		state.Notes = make(map[string]bool)
 	}
-	state.Notes[key] = r.isConfirmed(studentID, noteID, subject)
+	state.Notes[key] = isConfirmed
 	r.states[studentID] = state
-	return state.Notes[key]
 }
 
 // noteAssumption adds a question that lists the students whose grades rest on an unconfirmed assumption.
 func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjectOf subjectFunc) {
-	open, hint := r.unconfirmed(noteID, subjectOf)
-	r.noteStudents(message, remedy.Add(hint), open)
+	open, q := r.unconfirmed(noteID, subjectOf)
+	r.noteStudents(message, remedy.Add(q.hint()), open)
 }
 
 // noteWiderAssumption is like noteAssumption, for an assumption that may also affect the students whom othersOf returns
@@ -99,23 +65,23 @@ func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjec
 func (r *review) noteWiderAssumption(
 	noteID string, message, remedy i18n.Text, subjectOf subjectFunc, othersOf func([]*roster.Student) []*roster.Student,
 ) {
-	open, hint := r.unconfirmed(noteID, subjectOf)
+	open, q := r.unconfirmed(noteID, subjectOf)
 	if listed, list := r.listStudents(open); listed != nil {
-		r.askAbout(append(listed, othersOf(listed)...), i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, list, remedy.Add(hint)))
+		r.askAbout(append(listed, othersOf(listed)...), i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, list, remedy.Add(q.hint())))
 	}
 }
 
 // unconfirmed records that a question applies to the students for whom subjectOf returns a nonempty text. It returns a
-// subjectFunc for those among them whose question is still open, and the sentence that says how to confirm it.
-func (r *review) unconfirmed(noteID string, subjectOf subjectFunc) (open subjectFunc, hint i18n.Text) {
-	q := r.newQuestion()
+// subjectFunc for those among them whose question is still open, and that question.
+func (r *review) unconfirmed(noteID string, subjectOf subjectFunc) (open subjectFunc, q *question) {
+	q = r.newQuestion()
 	subjects := make(map[*Grade]string)
 	for _, g := range r.Students {
 		if text := subjectOf(g); text != "" && !g.student.IsTest && q.lists(g.ID, noteID, text) {
 			subjects[g] = text
 		}
 	}
-	return func(g *Grade) string { return subjects[g] }, q.hint()
+	return func(g *Grade) string { return subjects[g] }, q
 }
 
 // keepConfirmations is for a warning that this command doesn't show. It copies the warning's stored state to the new
@@ -133,7 +99,7 @@ func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 // can't be asked now, and return with the result.
 func (r *review) keepNotesOfUngraded() {
 	for _, g := range r.Students {
-		stored := r.storedStates[g.ID].Notes
+		stored := r.folder.storedStates[g.ID].Notes
 		if g.Verdict != verdict.Ungraded || len(stored) == 0 {
 			continue
 		}
@@ -196,8 +162,7 @@ func (b *GradeBook) noteGrades(past *pastBook) {
 
 	b.noteUnbuilt()
 
-	isCanvas := func(u *Upload) bool { return u.System == lms.Canvas }
-	if late && b.folder.course.hasLatePenalty() && slices.ContainsFunc(b.Uploads, isCanvas) {
+	if late && b.folder.course.hasLatePenalty() && booksOf(b.folder.Roster, lms.Canvas) != nil {
 		note := i18n.New("Turn off the late policy in Canvas before you upload, or it deducts for lateness a second time",
 			"上传前请关闭 Canvas 的迟交规则，否则它会再扣一次分")
 		if perDay := b.folder.course.Late.PerDay; perDay > 0 {

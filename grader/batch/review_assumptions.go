@@ -11,7 +11,6 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
-	"github.com/raftlab/raftlab/grader/internal/course/table"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
 	"github.com/raftlab/raftlab/internal/shell"
@@ -192,7 +191,7 @@ const (
 // submission, and asking the student for another one would be the wrong advice.
 func (r *review) mayBeWholeClass(g *Grade) bool {
 	files := g.student.Assumptions[roster.JoinedClass]
-	return files != "" && !r.isConfirmed(g.ID, joinedClassNote, files)
+	return files != "" && !r.folder.isConfirmed(g.ID, joinedClassNote, files)
 }
 
 // checkMissingCode lists the students who submitted according to a table or a download, but whose code is missing.
@@ -209,7 +208,7 @@ func (r *review) missingCode(g *Grade) string {
 	s := g.student
 	// Two other notes can be about the same submission, and the instructor needs to confirm only one.
 	covered := s.Assumptions[roster.Outdated] != "" ||
-		r.isConfirmed(g.ID, strayTimeNote, s.Assumptions[roster.UnmatchedTime])
+		r.folder.isConfirmed(g.ID, strayTimeNote, s.Assumptions[roster.UnmatchedTime])
 	addedToTeam := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return a.TeamSet })
 	if covered || addedToTeam || r.folder.setsPoints(g) {
 		return ""
@@ -533,57 +532,37 @@ func (f *folder) setsPoints(g *Grade) bool {
 	return g.Excused || (f.exceptions[g.student] != nil && f.exceptions[g.student].Points != nil)
 }
 
-// findDropouts returns the students who seem to have left the course, because they are in an older export of the grade
-// book but not in a newer one. It maps each student to the LMS of the older export.
+// findDropouts returns the students who seem to have left the course, because they are in an older worksheet from Moodle
+// but not in a newer one.
 //
-// An export may cover only some sections of the class. A missing student is therefore listed only if newer exports
-// contain at least half of the student's section. If the grade book has no sections, an export that was merged in from
-// another results folder doesn't count, because it may cover only one teaching assistant's students.
+// A worksheet may cover only some groups of the class. A missing student is therefore listed only if newer worksheets
+// contain at least half of the older one's students. A worksheet that was merged in from another results folder doesn't
+// count, because it may cover only one teaching assistant's students.
 func findDropouts(r *roster.Roster) map[*roster.Student]lms.System {
 	gone := make(map[*roster.Student]lms.System)
-	seen := make(map[*roster.Student]*roster.Book) // the newest export that contains each student
+	seen := make(map[*roster.Student]*roster.Book) // the newest worksheet that contains each student
 	for _, b := range r.Books {
-		sections := sectionsOf(b.Book)
-		sectionOf := make(map[*roster.Student]string)
-		for k, s := range b.Students {
+		if b.Book.System == lms.Canvas {
+			continue // only the current export gets an upload, and uploader.checkUnmatched asks about the others' students
+		}
+		students := make(map[*roster.Student]bool) // one can have two accounts
+		for _, s := range b.Students {
 			if s != nil && !s.Removed {
-				sectionOf[s] = sections[b.Rows[k].Number]
+				students[s] = true
 			}
 		}
-
-		size := make(map[string]int)
-		exported := make(map[string]int)
-		for s, section := range sectionOf {
-			size[section]++
-			if newer := seen[s]; newer != nil && (!newer.Merged || sections != nil) {
-				exported[section]++
+		exported := 0
+		for s := range students {
+			if newer := seen[s]; newer != nil && !newer.Merged {
+				exported++
 			}
 		}
-
-		for s, section := range sectionOf {
-			if seen[s] == nil && !b.InLast && 2*exported[section] >= size[section] {
+		for s := range students {
+			if seen[s] == nil && !b.InLast && 2*exported >= len(students) {
 				gone[s] = b.Book.System
 			}
 			seen[s] = cmp.Or(seen[s], b)
 		}
 	}
 	return gone
-}
-
-// sectionsOf maps the user IDs in a grade book to the students' sections. It returns nil if the column "ID" or
-// "Section" is missing.
-func sectionsOf(b *lms.GradeBook) map[string]string {
-	id := slices.Index(b.Rows[0], "ID")
-	section := slices.Index(b.Rows[0], "Section")
-	if id < 0 || section < 0 {
-		return nil
-	}
-
-	all := make(map[string]string)
-	for _, row := range b.Rows[1:] {
-		if len(row) > max(id, section) {
-			all[table.ID(row[id])] = row[section]
-		}
-	}
-	return all
 }

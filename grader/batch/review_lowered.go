@@ -34,16 +34,16 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 
 	earlierBest := make(map[string]reviewState)
 	for _, s := range r.folder.Students {
-		state, isStored := r.storedStates[s.ID]
+		state, isStored := r.folder.storedStates[s.ID]
 		if !isStored && before[s.ID] != nil {
 			state.Final = before[s.ID].Final // without a highest grade, compare with the previous grade book
 		}
 		earlierBest[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}
 
 		switch {
-		case r.confirms(s.ID) && (shown[s.ID] || r.options.confirmScope == ""), r.answers(s.ID, loweredKey) && shown[s.ID]:
+		case r.folder.confirms(s.ID) && (shown[s.ID] || r.options.confirmScope == ""), r.folder.answers(s.ID, loweredKey) && shown[s.ID]:
 			// Forget the stored best grade, so that the new grade replaces it even if it is lower.
-		case rescored[s.ID] && r.storedStates[s.ID].Final == before[s.ID].Final:
+		case rescored[s.ID] && r.folder.storedStates[s.ID].Final == before[s.ID].Final:
 			// The instructor has changed the tests' points, and asks in the same command to replace the grades. An
 			// earlier fall that is still unconfirmed doesn't lead here.
 		case isStored || before[s.ID] != nil:
@@ -93,18 +93,22 @@ func (was *pastGrade) isRescoredAs(g *Grade, byPart bool) bool {
 	return was.Submission == g.Submission && g.Points < was.Points && sameShare
 }
 
-// acceptReduction lowers the best grade by a loss that the instructor has asked for, as the grade changes from `was` to g.
+// acceptReduction lowers the best grade to g if the instructor has asked for the whole loss, as the grade changes from
+// `was`. Otherwise the best grade stays, so that the question shows the points that the student has really had.
 func (state reviewState) acceptReduction(was *recordedGrade, g *Grade, regraded bool) reviewState {
+	requested := 0.0
 	switch {
 	case regraded && g.Submission == was.Submission && g.LateDays == was.LateDays:
-		state.Final = round(state.Final - max(0, was.Final-g.Final))
+		requested = was.Final - g.Final
 		maps.DeleteFunc(state.Parts, func(name string, best partPoints) bool { return best == was.Parts[name] })
 	case g.hasPersonalPoints():
 		// The course file sets "points" or "adjust" for this student, and teamFinal is the grade without that setting.
 		// Deleting the setting doesn't lead here, and so still causes a warning: the instructor may have passed the
 		// wrong course file.
-		deducted := was.Personal - (g.Final - g.teamFinal)
-		state.Final = round(state.Final - max(0, deducted))
+		requested = was.Personal - (g.Final - g.teamFinal)
+	}
+	if rest := round(state.Final - max(0, requested)); rest <= g.Final {
+		state.Final = rest
 	}
 	return state
 }

@@ -4,8 +4,6 @@ package batch
 // question, whereas a student's name or "all" closes every question about those students.
 
 import (
-	"slices"
-
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -79,17 +77,11 @@ func confirmFlag(lab, id string) string {
 	return "--confirm " + id
 }
 
-// answers reports whether this command's --confirm has the ID of the question that last showed a warning.
-func (r *review) answers(studentID, key string) bool {
-	id := r.storedStates[studentID].Asked[key]
-	return id != "" && slices.Contains(r.folder.course.Confirm, id)
-}
-
 // noteUnknownAnswers names the IDs after --confirm that close nothing. That is no error, so that a command can be
 // repeated.
 func (r *review) noteUnknownAnswers() {
 	asked := make(map[string]bool)
-	for _, state := range r.storedStates {
+	for _, state := range r.folder.storedStates {
 		for _, id := range state.Asked {
 			asked[id] = true
 		}

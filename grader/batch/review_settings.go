@@ -18,7 +18,6 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/lab/script"
-	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // checkSettings adds a note for each setting or extension that can't change a grade, or that has a surprising effect,
@@ -71,7 +70,7 @@ func (r *review) checkUnappliedSettings(current *grader.Lab) {
 	preview := i18n.New("add --regrade", "加上 --regrade")
 	if lab := r.options.confirmScope; lab != "" {
 		preview = i18n.Sprintf("run grade batch %s --regrade with your --out", "运行 grade batch %s --regrade 并加上你的 --out",
-			shell.Quote("COURSE/"+lab))
+			r.folder.store.withExport("COURSE/"+lab))
 	}
 	r.askAboutClass(i18n.Sprintf(
 		"No effect, because the lab keeps the tests and settings of its first grading: your changes to %s. "+

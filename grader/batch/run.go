@@ -108,6 +108,7 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 		return nil, err
 	}
 	defer unlock()
+	o.Store.export, store.export = o.Class.export, o.Class.export
 	o.Store = store
 	if o.Regrade == PreviewRegrade {
 		defer store.endPreview()

@@ -97,6 +97,7 @@ func (b *batchRun) addInput(ctx context.Context) (announce func(), err error) {
 		return nil, err
 	}
 	b.updated.hasCodeCache = b.old.hasCodeCache
+	b.updated.recall(b.old.storedStates)
 
 	return func() {
 		b.announceFiles(in, trial.Overruled)
@@ -125,7 +126,7 @@ func (b *batchRun) checkInput() error {
 	if err := b.updated.ambiguityError(); err != nil {
 		return err
 	}
-	return checkUpload(b.updated.Roster, b.o.Class.Books, b.o.Course)
+	return b.updated.checkUpload(b.o.Class.Books)
 }
 
 // announceSupersededAttempts lists the students whose newly passed code doesn't count, because another of their

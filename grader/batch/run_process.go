@@ -244,7 +244,7 @@ func (r *Reply) keepTrace(t *grader.TestResult, rec *recording.Recording) (kept 
 	}
 
 	r.Trace = trace
-	r.TraceTest = t.Part + "/" + t.Name
+	r.TraceTest = t.ID()
 	r.TraceSeed = t.Failure.Seed
 	r.Variables, err = rec.Variables()
 	return true, err

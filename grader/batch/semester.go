@@ -112,8 +112,11 @@ type semesterRun struct {
 	history *courseHistory
 	labs    []*labRun // in the order in which they use the free late days
 
-	exports, newestExports []*canvasFile // the files from Canvas, and those that no other one replaces
-	forgotStudent          bool          // --erase has deleted someone from `history`
+	export        *canvasFile  // nil if the course has none
+	exportData    []byte       // the contents of its file
+	given         *givenExport // nil unless the command was given that file
+	unusedExports []string     // the paths of the other exports in the course
+	forgotStudent bool         // --erase has deleted someone from `history`
 
 	goRelease string // the Go release on this machine
 	goErr     error  // the reason why this machine has no usable Go, or nil
@@ -172,6 +175,7 @@ func (s *semesterRun) openCourse(ctx context.Context) (unlock func(), err error)
 	if err != nil {
 		return nil, errCannotLock(semester.Name(course), err)
 	}
+	safewrite.Sweep(course) // "git add -A" would take what a killed run has left
 	// The instructor may have added a download while this run waited.
 	s.course, err = semester.Read(course, results)
 	if err != nil {
@@ -296,7 +300,7 @@ func (s *semesterRun) finish() (*semester.Outcome, error) {
 	for _, lab := range s.labs {
 		out.Labs = append(out.Labs, lab.outcome)
 	}
-	for _, path := range s.course.SetAside {
+	for _, path := range slices.Concat(s.course.SetAside, s.unusedExports) {
 		out.SetAside = append(out.SetAside, s.relative(path))
 	}
 	if out.Preview {
@@ -362,7 +366,14 @@ func (s *semesterRun) writeIntoCourse() (written []string, err error) {
 			files = append(files, keptFile{l.path(semester.HistoryFile), indentedJSON(l.history)})
 		}
 	}
-	if s.exports != nil || s.forgotStudent {
+	if s.given != nil {
+		s.history.Export = s.given.exportStamp
+	}
+	if s.export != nil {
+		files = append(files, keptFile{s.exportPath(), s.exportData})
+	}
+	if s.export != nil || s.forgotStudent {
+		s.history.Format = courseHistoryFormat
 		files = append(files, keptFile{s.historyPath(), indentedJSON(s.history)})
 	}
 	for _, file := range files {

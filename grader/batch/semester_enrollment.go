@@ -1,6 +1,6 @@
 package batch
 
-// This file lets a course's newest export from Canvas say who is enrolled. A student who is new in it joins the class,
+// This file lets a course's export from Canvas say who is enrolled. A student who is new in it joins the class,
 // even if the instructor's roster lacks them. A student who is missing from it has left: they keep the grades that they
 // have, and get no further ones, and no upload.
 //
@@ -24,8 +24,9 @@ import (
 // has one.
 type courseHistory struct {
 	Format   int                      `json:"format"`
-	Exports  []seenExport             `json:"exports"`
-	Students map[string]canvasStudent `json:"students"` // by lms.Person.Key
+	Export   exportStamp              `json:"export,omitzero"`   // of the export that was given last
+	Exports  []seenExport             `json:"exports,omitempty"` // only from format 1
+	Students map[string]canvasStudent `json:"students"`          // by canvasKey
 }
 
 // A canvasStudent is someone who has been in an export.
@@ -35,10 +36,14 @@ type canvasStudent struct {
 }
 
 // remember adds the students in an export. It updates the names of known students only if isNewest is set. Their IDs never
-// change, because the labs' histories are stored under them. `taken` has the IDs that earlier runs have given away.
-func (h *courseHistory) remember(f *canvasFile, isNewest bool, taken map[string]bool) {
-	for i, row := range f.class.tables[0].Rows {
-		key := f.People[i].Key()
+// change, because the labs' histories are stored under them.
+func (h *courseHistory) remember(f *canvasFile, isNewest bool) {
+	taken := make(map[string]bool)
+	for _, known := range h.Students {
+		taken[known.ID] = true
+	}
+	for _, row := range f.table().Rows {
+		key := canvasKey(&row.Person)
 		known, isKnown := h.Students[key]
 		switch {
 		case isKnown && !isNewest:
@@ -62,24 +67,16 @@ func (h *courseHistory) forget(name string) bool {
 	return len(h.Students) < before
 }
 
-// enrollFromExports adds the students of the exports to r, and records them in the course's history.
-func (s *semesterRun) enrollFromExports(r *courseRoster) {
+// enrollFromExport adds the students of the export to r, and records them in the course's history.
+func (s *semesterRun) enrollFromExport(r *courseRoster) {
 	h := s.history
-	taken := make(map[string]bool)
-	for _, known := range h.Students {
-		taken[known.ID] = true
-	}
-	r.inNewestExport = make(map[string]bool)
-	for _, f := range s.exports {
-		h.remember(f, slices.Contains(s.newestExports, f), taken)
-	}
+	h.remember(s.export, true)
+	r.inExport = make(map[string]bool)
 	for key := range h.Students {
-		r.inNewestExport[key] = false
+		r.inExport[key] = false
 	}
-	for _, f := range s.newestExports {
-		for _, p := range f.People {
-			r.inNewestExport[p.Key()] = true
-		}
+	for _, row := range s.export.table().Rows {
+		r.inExport[canvasKey(&row.Person)] = true
 	}
 
 	inList := make(map[string]bool)
@@ -88,8 +85,8 @@ func (s *semesterRun) enrollFromExports(r *courseRoster) {
 	}
 	r.exported.Source = semester.HistoryFile
 	for _, key := range slices.Sorted(maps.Keys(h.Students)) {
-		// A second row would only cost time, unless no lab's export has the student's login any more.
-		if !inList[key] || !r.inNewestExport[key] {
+		// A second row would only cost time, unless the export doesn't have the student's login any more.
+		if !inList[key] || !r.inExport[key] {
 			r.exported.Rows = append(r.exported.Rows, ledger.Row{Person: h.Students[key].Person})
 		}
 	}
@@ -117,7 +114,7 @@ func (s *semesterRun) enrollFromExports(r *courseRoster) {
 	}
 }
 
-// canvasKey returns the lms.Person.Key of a row in a table, or "" if the row has no user ID in Canvas.
+// canvasKey identifies a student in all exports. It returns "" for a row that has no user ID in Canvas.
 func canvasKey(p *ledger.Person) string {
 	if p.System != lms.Canvas {
 		return ""
@@ -129,7 +126,7 @@ func canvasKey(p *ledger.Person) string {
 func (r *courseRoster) leavers(class *roster.Roster) map[*roster.Student]bool {
 	stays := make(map[*roster.Student]bool) // with one of their accounts
 	for _, row := range r.rows() {
-		if isIn, wasIn := r.inNewestExport[canvasKey(&row.Person)]; wasIn {
+		if isIn, wasIn := r.inExport[canvasKey(&row.Person)]; wasIn {
 			s := class.StudentOf(&row.Person)
 			stays[s] = stays[s] || isIn
 		}
@@ -144,30 +141,39 @@ func (r *courseRoster) leavers(class *roster.Roster) map[*roster.Student]bool {
 	return all
 }
 
-// noteLeavers names the students whom the lab treats differently because the newest export lacks them. That needs no
-// answer, but it reveals an export that was filtered by mistake.
-func (l *labRun) noteLeavers(r *review) {
+// checkLeavers names the students whom the lab treats differently because the export lacks them. That reveals an export
+// that was filtered by mistake. New work that gets no grade is a question.
+func (l *labRun) checkLeavers(r *review) {
+	const noteID = "not-in-export"
+	submissions := make(map[*roster.Student]string)
+	for _, g := range r.Students {
+		submissions[g.student] = g.Submission
+	}
+
 	var graded, ungraded []string
-	members := l.semester.roster.members(r.folder.Roster)
+	members, q := l.semester.roster.members(r.folder.Roster), r.newQuestion()
 	for _, s := range r.folder.Students {
+		was, attempts := l.history.Students[s.ID].Grade, strangerSubject(s)
+		hasNewWork := s.Removed || (was != nil && was.Submission != submissions[s]) || r.wasAsked(s.ID, noteID, attempts)
 		switch {
 		case !s.Left || !members[s]:
+		case s.Attempts != nil && hasNewWork && q.lists(s.ID, noteID, attempts):
+			ungraded = append(ungraded, formatStudents(s))
 		case !s.Removed:
 			graded = append(graded, formatStudents(s))
-		case s.Attempts != nil:
-			ungraded = append(ungraded, formatStudents(s))
 		}
 	}
 
 	if graded != nil {
 		r.Notes = append(r.Notes, i18n.Sprintf(
-			"Not in the newest export of the grade book, so they keep their grades, but get no upload: %s",
-			"不在最新的成绩册里，所以保留成绩，但不再上传：%s", joinFirstTen(graded)))
+			"Not in the export of the grade book, so they keep their grades, but get no upload: %s",
+			"不在导出的成绩册里，所以保留成绩，但不再上传：%s", joinFirstTen(graded)))
 	}
 	if ungraded != nil {
-		r.Notes = append(r.Notes, i18n.Sprintf(
-			"Not in the newest export of the grade book, so they get no grade: %s. "+
-				"If they are still in the course, export the entire grade book",
-			"不在最新的成绩册里，所以没有成绩：%s。如果他们仍在课程里，请导出完整的成绩册", joinFirstTen(ungraded)))
+		r.askAbout(nil, i18n.Sprintf(
+			"These students have new work, but get no grade for it in Canvas, because the export of the grade book lacks them: %s. "+
+				"Export the entire grade book. If they have left the course: %s",
+			"这些学生有新的提交，但不在导出的成绩册里，所以在 Canvas 里得不到成绩：%s。请导出完整的成绩册。如果他们已经退课：%s",
+			strings.Join(ungraded, ", "), q.flag()))
 	}
 }

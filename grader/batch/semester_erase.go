@@ -28,6 +28,11 @@ func (s *semesterRun) checkErasure() error {
 		return &InputError{semester.ErasingSteps(student.ID, s.request.Dir, s.request.EraseElsewhere != nil)}
 	}
 
+	if s.unusedExports != nil {
+		return asInputError(i18n.Errorf("%s is no longer used, and may name the student. Delete it before you erase a student",
+			"%s 已不再使用，其中可能有该学生的信息。抹除学生之前，请先删除它", s.unusedExports[0]))
+	}
+
 	// The gradings of a withdrawn download would look like those of the erased student.
 	for _, path := range s.course.SetAside {
 		if strings.HasPrefix(filepath.Base(path), "_") {

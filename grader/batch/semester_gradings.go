@@ -216,7 +216,7 @@ func (l *labRun) checkSuccessors() error {
 
 // regradeCommand returns the command that previews a regrade of this lab alone.
 func (l *labRun) regradeCommand() string {
-	return fmt.Sprintf("grade batch %s --out %s --regrade", shell.Quote(l.files.Dir), shell.Quote(l.semester.o.Store.dir))
+	return fmt.Sprintf("grade batch %s --out %s --regrade", l.store.withExport(l.files.Dir), shell.Quote(l.semester.o.Store.dir))
 }
 
 // writeGradings makes the stored gradings equal to l.kept, and reports whether that changed a file.

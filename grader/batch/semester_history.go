@@ -1,7 +1,7 @@
 package batch
 
 // This file reads and writes a lab's history.json, which remembers what can't be calculated from the course's other
-// files: the last grades, the confirmations, and the grades that were written for upload. It changes no points.
+// files: the last grades, the confirmations, the grades that were written for upload, and the edits in the LMS.
 //
 // An ordinary results folder keeps these facts in grades.json and highest.json. A course reads neither file, so the
 // changed grades and the open questions are the same whether the results folder is new or old.
@@ -96,19 +96,25 @@ func (h *history) pastBook() *pastBook {
 	return past
 }
 
-// reviewStates returns the best grades, the confirmations and the uploads with which a review of b starts. A grade that
-// the instructor has lowered on purpose counts as the best one, and so causes no question.
-func (h *history) reviewStates(b *GradeBook, regraded bool) map[string]reviewState {
-	states := map[string]reviewState{wholeClass: {Notes: h.Class, Asked: h.Asked}}
+// storedStates returns the best grades, the confirmations, the uploads and the edits with which the run starts.
+func (l *labRun) storedStates() map[string]reviewState {
+	h := l.history
+	states := map[string]reviewState{wholeClass: {Notes: h.Class, Asked: h.Asked, Export: l.semester.history.Export}}
 	for id, entry := range h.Students {
 		states[id] = entry.Review
 	}
+	return states
+}
+
+// acceptReductions lets a grade that the instructor has lowered on purpose count as the best one, so that it causes no
+// question.
+func (h *history) acceptReductions(b *GradeBook, regraded bool) {
+	states := b.folder.storedStates
 	for _, g := range b.Students {
 		if was := h.Students[g.ID].Grade; was != nil && g.Verdict != verdict.Ungraded {
 			states[g.ID] = states[g.ID].acceptReduction(was, g, regraded)
 		}
 	}
-	return states
 }
 
 // setReviewStates stores the states with which a review has ended.
@@ -250,7 +256,7 @@ func (h *history) setGrades(grades map[string]*recordedGrade) {
 	for id, entry := range h.Students {
 		entry.Grade = grades[id]
 		h.Students[id] = entry
-		if r := entry.Review; entry.Grade == nil && r.Final == 0 && len(r.Notes) == 0 && len(r.Uploads) == 0 {
+		if r := entry.Review; entry.Grade == nil && r.Final == 0 && len(r.Notes) == 0 && r.isEmpty() {
 			delete(h.Students, id)
 		}
 	}

@@ -2,14 +2,16 @@ package batch
 
 // This file reads the downloads and tables of a course's lab. They become the inputs that an instructor would pass to
 // separate commands: the roster, the lab's tables of teams, each download with its tables, and the lab's other tables.
-// The course's export from Canvas comes last (semester_exports.go).
+// The course's export from Canvas comes last (semester_export.go).
 
 import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -116,6 +118,33 @@ func checkSubmissions(in *ledger.Input) error {
 		}
 	}
 	return nil
+}
+
+// checkWorksheets returns an error if a student is in two of a lab's worksheets from Moodle, and their order is unknown.
+// An upload that is based on the older one would overwrite the grades that were entered since. Each download needs the
+// submission times in its own worksheet, so only the worksheets of different downloads may repeat a student.
+func checkWorksheets(books []*roster.Book) error {
+	books = slices.DeleteFunc(slices.Clone(books), func(b *roster.Book) bool { return b.Book.System != lms.Moodle })
+	for i, a := range books {
+		for _, b := range books[:i] {
+			isInBoth := func(s *roster.Student) bool { return s != nil && !s.Removed && slices.Contains(b.Students, s) }
+			x, y := downloadOf(a.Source), downloadOf(b.Source)
+			if (x == "" || y == "" || x == y) && slices.ContainsFunc(a.Students, isInBoth) {
+				return i18n.Errorf(
+					"nothing shows whether %s or %s is the newer worksheet. Give each its own numbered folder, such as week1 and week2",
+					"看不出 %s 和 %s 哪一份评分表较新。请把它们分别放进带编号的文件夹，例如 week1 和 week2", a.Source, b.Source)
+			}
+		}
+	}
+	return nil
+}
+
+// downloadOf returns "week1" for the path "lab3/week1/a.csv", and "" for a file directly in a lab's folder.
+func downloadOf(path string) string {
+	if names := strings.Split(path, "/"); len(names) > 2 {
+		return names[1]
+	}
+	return ""
 }
 
 // readInputs reads and stores the code of all inputs, and appends them to l.inputs.

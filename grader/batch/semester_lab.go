@@ -35,8 +35,6 @@ type labRun struct {
 
 	// revealedEarlier is history.RevealedSeed as it was before this run.
 	revealedEarlier uint64
-	// vanished lists the IDs after --confirm that only the history still has.
-	vanished []string
 
 	// The remaining fields are set only if the lab has submissions.
 	store   *Store
@@ -48,7 +46,7 @@ type labRun struct {
 	keys    map[string]string // the keys of the results that this run needs, by submission
 	renewed bool              // a regrade gives the lab other versions or settings
 	column  string            // the header of the lab's assignment in Canvas, or "" if it is unknown
-	exports []*canvasFile     // the newest exports from Canvas that have that column
+	folder  *folder           // the class from which `grades` was calculated
 	grades  map[string]*Grade // by the IDs in the roster
 }
 
@@ -186,10 +184,10 @@ func (l *labRun) derive() (*folder, error) {
 	f, err := l.store.derive(l.ledger(), l.course)
 	for s := range l.semester.roster.leavers(f.Roster) {
 		s.Left = true
-		if was := l.history.Students[s.ID].Grade; was != nil && was.Excused {
-			f.excusedLeavers = append(f.excusedLeavers, s)
-		}
 	}
+	states := l.storedStates()
+	l.history.rememberExcuses(f, states)
+	f.recall(states)
 	return f, err
 }
 
@@ -225,7 +223,7 @@ func (l *labRun) openResults() (err error) {
 	}
 	// The store counts as locked, because the run holds the lock of the course's results. Its only message would be to
 	// pass late-days.csv on, so it gets no callback.
-	l.store = &Store{dir: dir, cache: newCache(dir), ofCourse: true}
+	l.store = &Store{dir: dir, cache: newCache(dir), ofCourse: true, export: l.semester.given}
 	if err := l.store.createFolders(); err != nil {
 		return err
 	}
@@ -274,9 +272,6 @@ func (l *labRun) applyRequest() error {
 			return l.inputError(err)
 		case isConfirmation && known:
 			c.Confirm = append(c.Confirm, cmp.Or(name, everyone))
-		case isConfirmation && l.history.Students[name].Review.Uploads != nil:
-			// A question can be about the uploaded grade of someone whom no file names any more.
-			l.vanished = append(l.vanished, name)
 		case !isConfirmation && name == "":
 			c.ReplaceGrades = true
 		case !isConfirmation && known && !isQuestionID(name):
@@ -300,7 +295,7 @@ func (l *labRun) knows(name string) (bool, error) {
 
 // requestedNames returns the names after --confirm and --replace-grades that the lab knows.
 func (l *labRun) requestedNames() []string {
-	return slices.Concat(l.course.Confirm, l.course.ReplaceOnly, l.vanished)
+	return slices.Concat(l.course.Confirm, l.course.ReplaceOnly)
 }
 
 // ledger returns the lab's ledger. The entries have no times, so that the ledger follows from the files alone.

@@ -39,7 +39,7 @@ func (l *labRun) report(done func(lab string, book *GradeBook, s *Summary)) erro
 		}
 	}
 	l.recordGrades(book)
-	l.grades = l.semester.roster.gradesIn(book)
+	l.folder, l.grades = f, l.semester.roster.gradesIn(book)
 	l.semester.roster.spendFreeDays(l.files.Name, book)
 
 	summary := &Summary{Students: len(book.Students), Distinct: len(l.keys), Reused: b.reused,
@@ -66,8 +66,8 @@ func (l *labRun) writeReports(book *GradeBook) error {
 		ownsFolder:   true, passesFreeDaysOn: true,
 	}
 	f.neededElsewhere = l.secretsNeededElsewhere(f.assignment, request.Now)
-	f.confirmedVanished = l.vanished
-	r := book.newReview(l.history.reviewStates(book, l.renewed))
+	l.history.acceptReductions(book, l.renewed)
+	r := book.newReview()
 	if err := r.checkGrades(l.batch.o.Lab, past, request.Now); err != nil {
 		return err
 	}
@@ -76,13 +76,13 @@ func (l *labRun) writeReports(book *GradeBook) error {
 		g.inDoubt = r.inDoubt[g.student] // the questions about uploads can't change the points
 	}
 	l.checkSharedColumn(r)
-	uploads := r.draftUploads(past, request.Now)
-	l.checkForgottenUploads(uploads)
-	if err := r.finish(uploads); err != nil {
+	// --explain reads only the results folder, and needs the edits.
+	if err := cmp.Or(r.finish(r.draftUploads(past, request.Now)), l.store.writeReviewStates(r.states)); err != nil {
 		return err
 	}
 	l.history.setReviewStates(r.states)
-	l.describeUploads(book)
+	l.outcome.Waiting, l.outcome.Kept, l.outcome.NeedsExport = book.Waiting, book.kept, book.NeedsExport
+	l.outcome.SameUploads = book.Uploads != nil && book.Waiting.Rows == 0 && !slices.ContainsFunc(book.Uploads, (*Upload).HasRows)
 	last := l.store.readPastBook("grades.json")
 
 	if len(book.Changes) > 0 {
@@ -104,12 +104,12 @@ func (b *GradeBook) hasNoNews(last *pastBook) bool {
 		return false
 	}
 
-	shown := make(map[StudentChange]bool)
-	for _, u := range last.uploads {
-		for _, row := range u.Students {
-			shown[row] = true
+	// Each export from Canvas asks for its own upload. A worksheet gives the same file in every run.
+	return !slices.ContainsFunc(b.Uploads, func(u *Upload) bool {
+		if u.System == lms.Canvas {
+			return u.HasRows() || slices.Contains(b.Files, "feedback-canvas.zip")
 		}
-	}
-	isNewRow := func(row StudentChange) bool { return row.Outcome != lms.Unchanged && !shown[row] }
-	return !slices.ContainsFunc(b.Uploads, func(u *Upload) bool { return slices.ContainsFunc(u.Students, isNewRow) })
+		isSame := func(earlier Upload) bool { return slices.Equal(earlier.Students, u.Students) }
+		return u.HasRows() && !slices.ContainsFunc(last.uploads, isSame)
+	})
 }

@@ -4,7 +4,6 @@ package batch
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -14,14 +13,13 @@ import (
 func (l *labRun) review(r *review) {
 	l.semester.roster.checkStrangers(r)
 	l.checkDroppedInTables(r)
-	l.checkExports(r)
-	l.noteLeavers(r)
+	l.checkLeavers(r)
 	l.trackRevealedSeed(r)
 	l.checkRepeatedFiles(r)
 	l.checkLaterTimes(r)
 	l.checkGitFiles(r)
 	l.checkNewTeams(r)
-	l.semester.roster.checkUnspentDays(r, l.semester.request.Now)
+	l.semester.roster.checkUnspentDays(r)
 	l.semester.roster.dropConfirmed(r)
 }
 
@@ -111,7 +109,7 @@ func (l *labRun) checkNewTeams(r *review) {
 
 // checkUnspentDays lists the students whose grades depend on free late days that an earlier lab may still take or return,
 // because an open question affects them there.
-func (c *courseRoster) checkUnspentDays(r *review, now time.Time) {
+func (c *courseRoster) checkUnspentDays(r *review) {
 	earlier := make(map[string]string) // by student ID
 	for row, lab := range c.inDoubtIn {
 		earlier[r.folder.StudentOf(&row.Person).ID] = lab
@@ -122,10 +120,7 @@ func (c *courseRoster) checkUnspentDays(r *review, now time.Time) {
 		i18n.New("Resolve that lab's question first", "请先解决那个实验的问题"),
 		func(g *Grade) string {
 			total := r.folder.course.startingBalance(g.student).Total
-			// Without a submission, the free days decide when the student gets a 0.
-			mayGetZero := !g.hasWork() && !g.Excused && isPositive(total) &&
-				!now.Before(r.folder.lastFreeMoment(g.student, 0)) && now.Before(r.folder.lastFreeMoment(g.student, *total))
-			if g.freeDaysUsed == 0 && !(g.penalized && isPositive(total)) && !mayGetZero {
+			if g.freeDaysUsed == 0 && !(g.penalized && isPositive(total)) {
 				return ""
 			}
 			return earlier[g.ID]

@@ -6,7 +6,7 @@ package batch
 // A student who leaves keeps a row, which is marked as dropped. That row may be the only link between the student's
 // names in a download and in a table of teams, and so between a submission and its other authors.
 //
-// The exports from Canvas add their students to the instructor's rows (semester_enrollment.go).
+// The export from Canvas adds its students to the instructor's rows (semester_enrollment.go).
 
 import (
 	"errors"
@@ -32,13 +32,13 @@ type courseRoster struct {
 	class          *roster.Roster // derived from these two tables alone
 	// listed has the rows of `list` by Person.Key. The value is false if the row is marked in the column "dropped".
 	listed map[string]bool
-	// inNewestExport has everyone who was ever in an export from Canvas, by canvasKey.
-	inNewestExport map[string]bool
+	// inExport has everyone who was ever in an export from Canvas, by canvasKey.
+	inExport map[string]bool
 	// inDoubtIn has the last lab so far in which a student's use of free days is unsettled, by the student's row.
 	inDoubtIn map[*ledger.Row]string
 }
 
-// readRoster reads the instructor's roster and the exports from Canvas. A course needs at least one of them.
+// readRoster reads the instructor's roster and the export from Canvas. A course needs at least one of them.
 func (s *semesterRun) readRoster() (*courseRoster, error) {
 	r := &courseRoster{listed: make(map[string]bool), inDoubtIn: make(map[*ledger.Row]string)}
 	var class *Class
@@ -54,13 +54,12 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 		}
 	}
 
-	if err := s.findExports(class); err != nil {
+	if err := s.readExport(class); err != nil {
 		return nil, err
 	}
 	switch {
-	case s.exports != nil:
-		s.newestExports = newestOf(s.exports)
-		s.enrollFromExports(r)
+	case s.export != nil:
+		s.enrollFromExport(r)
 	case class != nil:
 		r.buildClass()
 	default:
@@ -191,7 +190,7 @@ func (r *courseRoster) input() *ledger.Input {
 }
 
 // removal returns a ledger entry that removes the people in a lab's class who have left, or aren't in the roster.
-// Someone who is only missing from the newest export stays if the lab's history has a grade for them.
+// Someone who is only missing from the export stays if the lab's history has a grade for them.
 func (r *courseRoster) removal(class *roster.Roster, h *history) ledger.Entry {
 	isEnrolled, hasLeft := r.members(class), r.leavers(class)
 	wasGraded := make(map[*roster.Student]bool)
@@ -235,10 +234,10 @@ func (r *courseRoster) spendFreeDays(lab string, b *GradeBook) {
 // its own confirmations, so every later lab would otherwise ask about them again.
 func (c *courseRoster) dropConfirmed(r *review) {
 	c.list.UnusedColumns = slices.DeleteFunc(slices.Clone(c.list.UnusedColumns), func(column string) bool {
-		return r.isConfirmed(wholeClass, unusedColumnNote, unusedColumnSubject(c.list.Source, column))
+		return r.folder.isConfirmed(wholeClass, unusedColumnNote, unusedColumnSubject(c.list.Source, column))
 	})
 	c.list.Doubts = slices.DeleteFunc(slices.Clone(c.list.Doubts), func(d table.Doubt) bool {
-		return r.isConfirmed(wholeClass, string(d.Kind), doubtSubject(c.list.Source, d))
+		return r.folder.isConfirmed(wholeClass, string(d.Kind), doubtSubject(c.list.Source, d))
 	})
 }
 
@@ -279,7 +278,7 @@ func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
 			if g := lab.grades[s.ID]; g != nil && g.Excused {
 				row.Excused = append(row.Excused, lab.files.Name)
 			} else if g != nil {
-				row.Grades[lab.files.Name] = g.Final
+				row.Grades[lab.files.Name] = lab.folder.countedPoints(g)
 			}
 		}
 		if hasLeft[s] && len(row.Grades) == 0 && row.Excused == nil {
@@ -350,8 +349,8 @@ func (c *courseRoster) checkStrangers(r *review) {
 		question = question.Add(i18n.Sprintf("This holds back the grades of %s. ", "这会暂缓 %s 的成绩。", formatStudents(losers...)))
 	}
 	if slices.ContainsFunc(strangers, func(s *roster.Student) bool { return s.Numbers[lms.Canvas] != "" }) {
-		question = question.Add(i18n.New("If someone has joined the course, save a new export from Canvas. ",
-			"如果有人新加入了课程，请保存一份从 Canvas 新导出的成绩册。"))
+		question = question.Add(i18n.New("If someone has joined the course, pass a new export from Canvas. ",
+			"如果有人新加入了课程，请给出一份从 Canvas 新导出的成绩册。"))
 	}
 	r.askAbout(losers, question.Add(i18n.Sprintf(
 		`If someone has left the course, keep their row, and write "yes" in its column "dropped". If someone is a student `+

@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/safewrite"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // Store is a results folder. Files are written under a temporary name and then renamed, so every file is complete,
@@ -34,7 +35,7 @@ import (
 //	costs/KEY.json         the time and memory that each grading used
 //	labs/HASH.zip          the tests that the results were graded with
 //	batch.json             the students and their submissions, derived from the ledger
-//	highest.json           each student's best grade, confirmed notes, and the grades written for upload
+//	highest.json           each student's best grade, confirmed notes, uploaded grades, and edits in the LMS
 //
 // Report derives all other files from these. stamps.json and .memos only let it skip work.
 type Store struct {
@@ -44,6 +45,8 @@ type Store struct {
 	// ofCourse makes Put write a record on one line, as the course will store it. The record then keeps its hash when the
 	// next run copies it back.
 	ofCourse bool
+	// export is the export from Canvas that the last Run with this Store was given, or nil. Report fills it in.
+	export *givenExport
 }
 
 func hasKey[V any](all map[string]V, key string) bool {
@@ -110,6 +113,14 @@ func ReadStore(dir string) *Store { return &Store{dir: dir} }
 
 // Dir returns the path of the folder.
 func (s *Store) Dir() string { return s.dir }
+
+// withExport returns the arguments for a proposed command: a path, and the export of the running command, if it has one.
+func (s *Store) withExport(path string) string {
+	if s.export == nil {
+		return shell.Quote(path)
+	}
+	return shell.Quote(path) + " " + shell.Quote(s.export.path)
+}
 
 // indentedJSON returns v as indented JSON with a final newline. It panics if v can't be encoded.
 func indentedJSON(v any) []byte {

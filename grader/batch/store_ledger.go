@@ -42,7 +42,7 @@ func (s *Store) lock(ctx context.Context, notify func(i18n.Text)) (locked *Store
 	if err != nil {
 		return nil, nil, errCannotLock(s.dir, err)
 	}
-	return &Store{dir: s.dir, cache: newCache(s.dir), notify: notify}, unlock, nil
+	return &Store{dir: s.dir, cache: newCache(s.dir), notify: notify, export: s.export}, unlock, nil
 }
 
 func (s *Store) ledgerDir() string { return filepath.Join(s.dir, "facts") }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -45,11 +46,29 @@ type reviewState struct {
 	// Asked has the ID of the question that shows each open warning, by the warning's key in Notes, or by loweredKey.
 	Asked map[string]string `json:"asked,omitempty"`
 
-	// Uploads contains the grades that were exported for this student so far, for upload to a system such as Canvas.
-	Uploads uploadHistory `json:"uploads,omitempty"`
+	// Export identifies the export from Canvas that was given last. Only the state of wholeClass has it.
+	Export exportStamp `json:"export,omitzero"`
 
-	// Reports describes the last report that was written for upload to each system.
+	lmsState
+}
+
+// wholeClass is used instead of a student ID for notes that concern no single student, such as notes about settings.
+const wholeClass = ""
+
+// An lmsState describes what a student may have in each LMS.
+type lmsState struct {
+	// Uploads has the grades that were written into upload files, from oldest to newest.
+	Uploads map[lms.System][]writtenGrade `json:"uploads,omitempty"`
+	// Reports describes the last report that was written for upload.
 	Reports map[lms.System]writtenReport `json:"reports,omitempty"`
+	Edits   map[lms.System]lmsEdit       `json:"edits,omitempty"`
+}
+
+func (s lmsState) isEmpty() bool { return len(s.Uploads)+len(s.Reports)+len(s.Edits) == 0 }
+
+// clone returns a copy whose maps aren't nil.
+func (s lmsState) clone() lmsState {
+	return lmsState{maps.Collect(maps.All(s.Uploads)), maps.Collect(maps.All(s.Reports)), maps.Collect(maps.All(s.Edits))}
 }
 
 func (s *Store) reviewStatesFile() string { return filepath.Join(s.dir, "highest.json") }
@@ -79,7 +98,7 @@ func (s *Store) writeReviewStates(all map[string]reviewState) error {
 type writtenGrade struct {
 	Points  float64 `json:"points"`            // scaled to the assignment's maximum in the LMS
 	Excused bool    `json:"excused,omitempty"` // the file had EX instead of Points
-	// Export is a hash of the exported grade book that the upload file was based on, or "" if there was no export.
+	// Export is lmsBook.hash of the worksheet that the file was based on. Releases up to 0.16 also set it for Canvas.
 	Export string `json:"export,omitempty"`
 	// Assignment is the result of assignmentKey. It is "" if the assignment is unknown.
 	Assignment string `json:"assignment,omitempty"`
@@ -88,9 +107,18 @@ type writtenGrade struct {
 // A writtenReport is a student's feedback in an archive for upload.
 type writtenReport struct {
 	Hash string `json:"hash"` // the result of reportHash
-	// Export is that of the grade that accompanies the report. It is "" once the report counts as delivered.
+	// Export is set if the report was written without a row, so that the current export can't prove its delivery. Only a
+	// newer one can. The value is lmsBook.hash in Moodle, and "current" in Canvas.
 	Export string `json:"export,omitempty"`
 }
 
-// An uploadHistory lists the grades that were written for one student, for each LMS, from oldest to newest.
-type uploadHistory map[lms.System][]writtenGrade
+// An lmsEdit is a grade that an export has shown, and that is not from our last upload.
+type lmsEdit struct {
+	Grade      string  `json:"grade"`         // such as "0" or "EX"
+	Max        float64 `json:"max,omitempty"` // the assignment's points
+	Assignment string  `json:"assignment,omitempty"`
+	// Calculated is our grade, on the same scale, that the edit is known to overrule. It is "" for missing work.
+	Calculated string `json:"calculated,omitempty"`
+	// Unexplained means that the grade may be no edit at all. It doesn't count until the instructor confirms it.
+	Unexplained bool `json:"unexplained,omitempty"`
+}

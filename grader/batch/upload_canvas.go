@@ -6,11 +6,9 @@ package batch
 import (
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
-	"github.com/raftlab/raftlab/grader/internal/course/table"
 	"github.com/raftlab/raftlab/internal/i18n"
 )
 
@@ -19,8 +17,8 @@ func (u *uploader) canvasGradesGroups() bool {
 }
 
 // checkUnknownGroups lists the students who have neither a file nor a team, if Canvas grades groups. They
-// may be members of any group that submitted. Their 0 would then replace the group's grade, and the group's row would
-// replace theirs.
+// may be members of any group that submitted. The group's row would then replace their grade in Canvas, although
+// they have 0 points here.
 func (u *uploader) checkUnknownGroups() {
 	if !u.canvasGradesGroups() {
 		return
@@ -49,35 +47,45 @@ func (u *uploader) checkUnknownGroups() {
 }
 
 // checkGroupGrades lists the members of groups in Canvas who should have different grades after an upload.
-func (u *uploader) checkGroupGrades(rows []StudentChange) {
-	if rows == nil || !u.canvasGradesGroups() {
+func (u *uploader) checkGroupGrades() {
+	if u.drafts[lms.Canvas] == nil || !u.canvasGradesGroups() {
 		return
 	}
 	after := make(map[string]string) // by student ID
-	for s := range u.notDue {
-		after[s.ID] = "-" // the student should have no grade yet
+	for s := range u.missing {
+		after[s.ID] = "-"
 	}
-	for _, s := range rows {
+	for _, s := range u.drafts[lms.Canvas][0].file.Students {
 		cell := s.New
-		if s.Outcome == lms.Kept {
-			cell = normalizeGrade(s.Old)
+		if s.IsKept() {
+			cell = lms.NormalizeGrade(lms.Canvas, s.Old)
 		}
-		if cell != lms.ExcusedCell && cell != "N/A" { // a group's grade doesn't reach these members
+		if !lms.IsExcuse(cell) { // a group's grade doesn't reach these members
 			after[s.ID] = cell
 		}
 	}
-	u.noteAssumption("one-grade-per-group",
+	differingGrade := func(g *Grade) string {
+		differs := func(s *roster.Student) bool { return after[s.ID] != "" && after[s.ID] != after[g.ID] }
+		if !slices.ContainsFunc(g.student.Mates, differs) {
+			return ""
+		}
+		return after[g.ID]
+	}
+
+	// The setting holds for the whole assignment, so one confirmation covers all teams, also with other grades.
+	const noteID = "one-grade-per-group"
+	assignment := lms.AssignmentNumber(u.drafts[lms.Canvas][0].file.Assignment)
+	isConfirmed := func(g *Grade) bool { return u.folder.isConfirmed(g.ID, noteID, differingGrade(g)) }
+	if u.folder.isConfirmed(wholeClass, noteID, assignment) || slices.ContainsFunc(u.Students, isConfirmed) {
+		u.setConfirmation(wholeClass, noteKey(noteID, assignment), true)
+		return
+	}
+	u.noteAssumption(noteID,
 		i18n.New("Canvas gives a whole group one grade, but these teammates' grades differ",
 			"Canvas 给整个小组同一个成绩，但这些队友的成绩不同"),
-		i18n.New("Edit the assignment, and turn on Assign Grades to Each Student Individually",
-			"请编辑作业，打开 Assign Grades to Each Student Individually"),
-		func(g *Grade) string {
-			differs := func(s *roster.Student) bool { return after[s.ID] != "" && after[s.ID] != after[g.ID] }
-			if !slices.ContainsFunc(g.student.Mates, differs) {
-				return ""
-			}
-			return after[g.ID]
-		})
+		i18n.New("Edit the assignment, turn on Assign Grades to Each Student Individually, and only then confirm",
+			"请编辑作业，打开 Assign Grades to Each Student Individually，然后再确认"),
+		differingGrade)
 }
 
 var (
@@ -86,20 +94,17 @@ var (
 )
 
 // checkAssignment asks a question if an upload may go to the wrong assignment, or to one that doesn't accept points.
-func (u *uploader) checkAssignment(file *Upload) {
+func (u *uploader) checkAssignment(file *Upload, isGuess bool) {
 	column := file.Assignment
 	ask := func(noteID, en, zh string) {
 		q := u.newQuestion()
-		if !q.lists(wholeClass, noteID, column) {
-			return
-		}
-		if text := i18n.Sprintf(en, zh, column).Add(q.hint()); !slices.Contains(u.Unresolved, text) {
-			u.askAboutClass(text)
+		if q.lists(wholeClass, noteID, column) {
+			u.askAboutClass(i18n.Sprintf(en, zh, column).Add(q.hint()))
 		}
 	}
 
 	switch all := file.Students; {
-	case all != nil && !slices.ContainsFunc(all, func(s StudentChange) bool { return s.Old != "N/A" }):
+	case all != nil && !slices.ContainsFunc(all, func(s StudentChange) bool { return s.Old != lms.UnassignedCell }):
 		ask("hidden-grades", "%q has only N/A, so if it is graded anonymously, post its grades in Canvas, and download both files again",
 			"%q 里只有 N/A。如果它是匿名评分的，请在 Canvas 里发布它的成绩，再重新下载两个文件")
 	case slices.ContainsFunc(all, func(s StudentChange) bool { return letterGrade.MatchString(s.Old) }):
@@ -108,30 +113,9 @@ func (u *uploader) checkAssignment(file *Upload) {
 	case totalColumn.MatchString(column):
 		ask("ignored-column", "Canvas mistakes %q for a total and ignores it, so rename the assignment, and export the grade book again",
 			"Canvas 会把 %q 当作总评而忽略它。请给作业改名，再重新导出成绩册")
-	case !u.folder.course.namesColumn(column, u.Lab):
+	case isGuess:
 		ask("guessed-column",
 			"The grades go to the assignment %q, which is an assumption. To choose one, set assignment to its full name in the course file",
 			"成绩会写入作业 %q，但这只是假设。要自己指定，请在课程文件里把 assignment 设为作业的全名")
 	}
-}
-
-// namesColumn reports whether a column in Canvas's grade book, such as "Raft lab (77)", is certainly the assignment
-// that is being graded. It is not enough that the column mentions the lab's name, as "Raft paper questions (70)" does.
-// `lab` is the name of the tests, or "".
-func (c *Course) namesColumn(column, lab string) bool {
-	i := strings.LastIndexAny(column, "(（")
-	if i < 0 {
-		return false
-	}
-
-	name := table.Fold(column[:i])
-	number := table.Fold(column[i:])
-	if c.Assignment != "" {
-		return slices.Contains([]string{name, number, name + number}, table.Fold(c.Assignment))
-	}
-	defaults := []string{table.Fold(c.Title), table.Fold(c.labFolder)}
-	if lab != "" {
-		defaults = append(defaults, table.Fold(lab), table.Fold(lab+" lab"), table.Fold(lab+" 实验"))
-	}
-	return slices.Contains(defaults, name)
 }

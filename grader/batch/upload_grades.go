@@ -4,6 +4,10 @@ package batch
 // either Canvas or Moodle. It fills in the grade books that the instructor exported from the LMS. Without an
 // export there is no upload, because only the export has the assignment's maximum, and the grades that must stay.
 //
+// Moodle skips the rows of a worksheet that are outdated, so every command writes its upload. For Canvas, only a command
+// that is given an export does (input_export.go). The others still draft one from the stored export, to ask the same
+// questions.
+//
 // The uploads are drafted with all grades, because some questions are about the files as a whole. They are written only
 // after the last question, without the rows that any question puts in doubt.
 
@@ -22,6 +26,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
+	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/grader/internal/course/table"
 	"github.com/raftlab/raftlab/internal/i18n"
 	"github.com/raftlab/raftlab/internal/safewrite"
@@ -37,132 +42,89 @@ func (u *Upload) Counts() (added, changed, kept, same int) {
 	return count[lms.New], count[lms.Changed], count[lms.Kept], count[lms.Unchanged]
 }
 
-// checkUpload returns an error if the grades could not be uploaded, for example because a student who submitted would
-// get no points. The slice `books` contains only the newly passed grade books, not those that the results folder
-// already has.
-func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course) (err error) {
+// HasRows reports whether the upload changes any grade.
+func (u *Upload) HasRows() bool { return slices.ContainsFunc(u.Students, StudentChange.HasRow) }
+
+// checkUpload returns an error if the grades could not be uploaded with the grade books that a command was given.
+func (f *folder) checkUpload(books []*lms.GradeBook) error {
 	for _, book := range books {
 		if !slices.Contains(uploadSystems, book.System) {
 			continue
 		}
-		noGrades := make([]*lms.Grade, len(book.People()))
-		_, err := book.Upload(course.Assignment, noGrades, false)
-		var choose *lms.ColumnError
-		switch {
-		case errors.As(err, &choose) && choose.Wanted == "":
-			// The course file chooses no column. The grading can go on, and Report guesses one, or asks.
-		case err != nil:
+		column, _ := f.course.chooseColumn(book, "", uploadedColumn(f.storedStates))
+		_, err := book.Upload(cmp.Or(column, f.course.Assignment), make([]*lms.Grade, len(book.People())))
+		// If the course file chooses no column, the grading can go on, and Report asks.
+		if choose, _ := errors.AsType[*lms.ColumnError](err); err != nil && (choose == nil || choose.Wanted != "") {
 			return i18n.Errorf("%s: %v", "%s：%v", book.System, err)
 		}
 	}
-
-	if len(books) > 0 {
-		_, err = findUnmatched(r, course)
-	}
-	return err
+	return nil
 }
 
 // An uploader builds the CSV files with grades for an LMS. It lives for one call of the function Report.
 type uploader struct {
 	*review
-	now        time.Time
-	grades     map[*roster.Student]*Grade
-	selected   map[*roster.Student]bool // the students that Course.ReplaceOnly names
-	replaceAll bool                     // whether Course.ReplaceOnly contains "all"
+	now    time.Time
+	grades map[*roster.Student]*Grade
+	past   *pastBook               // the previous grade book, or nil
+	drafts map[lms.System][]*draft // one for each grade book of an LMS, the newest first
 
-	past      *pastBook                // the previous grade book, or nil
-	histories map[string]uploadHistory // by student ID
-	drafts    map[lms.System][]*draft  // one for each grade book of an LMS, the newest first
+	// These maps have the subjects of the questions in checkRows, such as "85 ≠ 80".
+	unexplained, staleGrades, reopened, gradedExcused, oldReports map[*roster.Student]string
+	newEdits, overwritten                                         []string // students with their grades, for notes
 
-	// These three maps describe the grades that someone may have entered in the LMS by hand. The upload keeps the grades
-	// in `edited` and `unexplained` ("85 ≠ 80"), and replaces the grades in `overwritten` ("85 → 80").
-	edited, unexplained, overwritten map[*roster.Student]string
-	// keptPoints has the points from earlier uploads that stay in the LMS, although the student now has no submission.
-	keptPoints    map[bookRow]float64
-	reopened      map[*roster.Student]string // the grades that are left out, because they would use up an attempt in Moodle
-	gradedExcused map[*roster.Student]string // the LMS that may have a grade for an excused student, and has no EX
-	oldReports    map[*roster.Student]string // the changed grades whose comment in Moodle has an earlier report
-
-	notDue     map[*roster.Student]bool   // the students who get no 0 yet, because they can still submit
-	earlyZeros map[*roster.Student]string // the LMS in which such a student may have a 0 from an earlier upload
-	released   map[*roster.Student]bool   // the students in doubt whose rows don't wait (see pastBook.hasDoubtedRow)
+	missing  map[*roster.Student]bool // the students who have no submission, and no grade in the LMS
+	released map[*roster.Student]bool // the students in doubt whose rows don't wait (see pastBook.hasDoubtedRow)
 }
 
 // A draft is the upload for one grade book, before the rows in doubt are held back.
 type draft struct {
-	book       lmsBook
-	assignment string       // the result of assignmentIn
-	grades     []*lms.Grade // by the book's rows; nil for a row to leave out
-	file       *Upload
+	book   lmsBook
+	column string       // the header in Canvas
+	rows   []*uploadRow // by the book's rows; nil if the row is nobody's, or the student has no grade
+	grades []*lms.Grade // likewise; nil for a row to leave out
+	file   *Upload
 }
 
 // draftUploads drafts the upload files for Canvas and Moodle, and asks the questions about them.
 func (r *review) draftUploads(past *pastBook, now time.Time) *uploader {
-	f := r.folder
 	u := &uploader{
-		review: r, now: now, past: past, histories: f.store.uploadHistories(f, r.storedStates, past),
-		drafts: make(map[lms.System][]*draft), keptPoints: make(map[bookRow]float64),
-		grades: make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
-		edited: make(map[*roster.Student]string), overwritten: make(map[*roster.Student]string),
-		reopened: make(map[*roster.Student]string), oldReports: make(map[*roster.Student]string),
-		unexplained: make(map[*roster.Student]string), earlyZeros: make(map[*roster.Student]string),
-		notDue: make(map[*roster.Student]bool), released: make(map[*roster.Student]bool),
-		gradedExcused: make(map[*roster.Student]string),
+		review: r, now: now, past: past, drafts: make(map[lms.System][]*draft), grades: make(map[*roster.Student]*Grade),
+		unexplained: make(map[*roster.Student]string), staleGrades: make(map[*roster.Student]string),
+		reopened: make(map[*roster.Student]string), gradedExcused: make(map[*roster.Student]string),
+		oldReports: make(map[*roster.Student]string),
+		missing:    make(map[*roster.Student]bool), released: make(map[*roster.Student]bool),
 	}
 	for _, g := range r.Students {
 		u.grades[g.student] = g
 	}
-	for _, name := range f.course.ReplaceOnly {
-		students, _ := f.FindAll(name) // ambiguous names were already rejected
-		for _, s := range students {
-			u.selected[s] = true
-		}
-		if name == everyone && students == nil {
-			u.replaceAll = true
-		}
-	}
+	r.folder.rebuildUploads(past)
 
-	matchErr := u.checkUnmatched()
+	u.checkUnmatched()
 	u.checkUnknownGroups()
 	for _, system := range uploadSystems {
-		if u.draftFiles(system, matchErr) {
-			u.checkOmittedGrades(system)
-		}
+		u.draftFiles(system)
 	}
-	u.checkGroupGrades(u.draftedRows(lms.Canvas))
-	u.checkOldGrades()
+	u.checkGroupGrades()
+	u.checkRows()
 	return u
-}
-
-// draftedRows returns the changes in all drafts for an LMS.
-func (u *uploader) draftedRows(system lms.System) (all []StudentChange) {
-	for _, d := range u.drafts[system] {
-		all = append(all, d.file.Students...)
-	}
-	return all
 }
 
 // write writes the upload files without the rows in doubt, and deletes the outdated files. It sets u.Uploads and
 // u.Waiting, and adds the written grades to u.states. No question may be asked afterwards.
 func (u *uploader) write() error {
 	u.getsReport, u.hasReport = make(map[bookRow]bool), make(map[bookRow]bool)
-	u.keepReports()
+	given := u.folder.store.export
+	u.NeedsExport = (u.drafts[lms.Canvas] != nil || u.submittedThrough(lms.Canvas)) && (given == nil || !given.isRecent)
 	for _, system := range uploadSystems {
-		if u.drafts[system] != nil {
+		if u.drafts[system] != nil && !(system == lms.Canvas && u.NeedsExport) {
 			u.addUploads(system)
 		}
 	}
 	for _, g := range u.Students {
 		g.reportWaits = u.waits(g.student)
 	}
-	u.noteRows()
-	for id, history := range u.histories {
-		if len(history) > 0 {
-			state := u.states[id]
-			state.Uploads = history
-			u.states[id] = state
-		}
-	}
+	u.storeStates()
 
 	dir := u.folder.store.dir
 	for _, file := range u.Uploads {
@@ -181,128 +143,99 @@ func (u *uploader) write() error {
 	return err
 }
 
-// noteRows names the students who get no 0 yet, and those whose grades --replace-grades replaces although we didn't
-// upload them. Neither needs an answer.
-func (u *uploader) noteRows() {
-	var notDue, replaced []string
-	for _, g := range u.Students {
-		if u.notDue[g.student] {
-			notDue = append(notDue, formatStudents(g.student))
-		}
-		if change := u.overwritten[g.student]; change != "" && !g.reportWaits {
-			replaced = append(replaced, formatStudents(g.student)+" ("+change+")")
+// storeStates adds to u.states what the next command must know about the LMS.
+func (u *uploader) storeStates() {
+	for id, known := range u.folder.lmsStates {
+		if state := u.states[id]; !known.isEmpty() {
+			state.lmsState = known
+			u.states[id] = state
 		}
 	}
-	if notDue != nil {
-		u.Notes = append(u.Notes, i18n.Sprintf("The upload has no 0 yet for the students who can still submit without a penalty: %s",
-			"这些学生现在提交仍不扣分，所以上传文件暂时不给他们 0 分：%s", joinFirstTen(notDue)))
-	}
-	if replaced != nil {
-		u.Notes = append(u.Notes, i18n.Sprintf(
-			"The upload replaces grades that someone may have entered in the grade book: %s. "+
-				"To keep one, set the student's points in the course file, or name only the others: --replace-grades=STUDENTS",
-			"上传会替换一些可能是手工录入成绩册的成绩：%s。"+
-				"要保留某个成绩，请在课程文件里设置该学生的 points，或只列出其他学生：--replace-grades=STUDENTS", strings.Join(replaced, ", ")))
+	if class, export := u.states[wholeClass], u.folder.currentExport(); export.Hash != "" {
+		class.Export = export
+		u.states[wholeClass] = class
 	}
 }
 
 // uploadStem returns the start of the names of all upload files for an LMS.
 func uploadStem(system lms.System) string { return "grades-" + strings.ToLower(string(system)) }
 
+// isUpload matches the names of the upload files. Releases up to 0.16 also wrote those with "-selected".
 var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
 
-// draftFiles adds the drafts for one LMS to u.drafts, and reports whether that succeeded for all its grade books.
-// matchErr is not nil if a student may be listed under another name, and would wrongly get 0 points. The instructor then
-// gets a question instead of the files.
-func (u *uploader) draftFiles(system lms.System, matchErr error) (complete bool) {
+// uploadBooks returns the grade books that get an upload. Moodle can have a worksheet for each group of students.
+func (f *folder) uploadBooks(system lms.System) []lmsBook {
+	books := booksOf(f.Roster, system)
+	if system == lms.Canvas && books != nil {
+		books[0].isNew = f.store.export.replaces(f.storedStates[wholeClass].Export)
+		return books[:1]
+	}
+	return books
+}
+
+// draftFiles adds the drafts for one LMS to u.drafts.
+func (u *uploader) draftFiles(system lms.System) {
 	name := uploadStem(system) + ".csv"
-	books := booksOf(u.folder.Roster, system)
-	if books == nil {
-		u.noteMissingExport(system)
-		return true
+	books := u.folder.uploadBooks(system)
+	if books == nil && system == lms.Moodle && u.submittedThrough(system) {
+		u.Notes = append(u.Notes, i18n.New("To get a file of grades for Moodle, add the assignment's grading worksheet",
+			"要得到可上传到 Moodle 的成绩文件，请添加这项作业的评分表"))
 	}
 
-	complete = true
 	for i, b := range books {
-		assignment := u.folder.assignmentIn(b.export)
-		grades, err := u.decideGrades(b, assignment)
-		err = cmp.Or(err, matchErr)
-		if err != nil && i == 0 {
+		column, isGuess := u.folder.columnIn(b.export)
+		d := &draft{book: b, column: cmp.Or(column, u.folder.course.Assignment, uploadedColumn(u.folder.storedStates))}
+		if err := u.decideGrades(d); err != nil && i == 0 {
 			u.askAboutClass(i18n.Sprintf("%s was not written: %v", "未能生成 %s：%v", name, err))
-			return false
+			return
 		} else if err != nil {
 			u.askAbout(b.students, i18n.Sprintf("%s lacks the students of an older grade book, such as %s: %v",
 				"%s 缺少较早的成绩册里的学生，例如 %s：%v", name, b.students[0].ID, err))
-			complete = false
 			continue
 		}
 
-		d := &draft{book: b, assignment: assignment, grades: grades}
 		d.file = u.buildFile(d)
 		u.drafts[system] = append(u.drafts[system], d)
 		u.findOldReports(d)
 		if system == lms.Canvas {
-			u.checkAssignment(d.file)
+			u.checkAssignment(d.file, isGuess)
+		}
+		if i == 0 {
+			u.notePoints(d.file)
+		}
+		for _, s := range d.file.Students {
+			if s.IsKept() {
+				u.kept = append(u.kept, semester.KeptGrade{Student: s.ID, Old: s.Old, New: s.New})
+			}
 		}
 	}
-	return complete
+}
+
+// submittedThrough reports whether any student has an attempt from an LMS.
+func (b *GradeBook) submittedThrough(system lms.System) bool {
+	isFromSystem := func(a *roster.Attempt) bool { return a.System == system }
+	return slices.ContainsFunc(b.Students, func(g *Grade) bool { return slices.ContainsFunc(g.student.Attempts, isFromSystem) })
 }
 
 // addUploads turns the drafts for one LMS into files, and adds them to u.Uploads.
 func (u *uploader) addUploads(system lms.System) {
-	stem := uploadStem(system)
-	var all, selected []*Upload
-	refilled := false
+	var all []*Upload
+	isRefilled := false
 	for _, d := range u.drafts[system] {
 		u.holdBack(d)
 		file := u.buildFile(d)
-		u.decideReports(d.book, file)
-		refilled = u.record(d.book, file) || refilled
-		all = addUpload(all, file, stem)
-
-		// The students whose grades the instructor chose to replace (Course.ReplaceOnly) also get a separate file.
-		for i, s := range d.book.students {
-			if !u.selected[s] {
-				d.grades[i] = nil
-			}
-		}
-		if file := u.buildFile(d); file.Students != nil {
-			selected = addUpload(selected, file, stem+"-selected")
-		}
+		u.decideReports(d, file)
+		isRefilled = d.record(file) || isRefilled
+		all = addUpload(all, file, uploadStem(system))
 	}
+	u.Uploads = append(u.Uploads, all...)
 
-	if refilled || !u.drafts[system][0].book.export.InLast {
-		u.Notes = append(u.Notes, oldExportNotes[system])
+	if system == lms.Moodle && (isRefilled || !u.drafts[system][0].book.export.InLast) {
+		u.Notes = append(u.Notes, i18n.New(
+			"There is no new worksheet, and Moodle skips the students who got a grade or feedback since its download. "+
+				"If you have uploaded an earlier file, download the submissions and the worksheet again",
+			"没有新的评分表，而 Moodle 会跳过在它下载之后得到过成绩或反馈的学生。如果你上传过之前的文件，请重新下载提交和评分表"))
 	}
-	u.notePoints(all[0])
-	u.Uploads = slices.Concat(u.Uploads, all, selected)
-}
-
-// oldExportNotes warn that an export may no longer show the grades in the LMS.
-var oldExportNotes = map[lms.System]i18n.Text{
-	lms.Canvas: i18n.New(
-		"There is no new export of the grade book of Canvas, so the upload can overwrite grades that were entered there "+
-			"since an earlier batch. If there are any, export the grade book again",
-		"没有新导出的 Canvas 成绩册，所以上传可能覆盖上次上传之后在 Canvas 里录入的成绩。如果有这样的成绩，请重新导出成绩册"),
-	lms.Moodle: i18n.New(
-		"There is no new worksheet, and Moodle skips the students who got a grade or feedback since its download. "+
-			"If you have uploaded an earlier file, download the submissions and the worksheet again",
-		"没有新的评分表，而 Moodle 会跳过在它下载之后得到过成绩或反馈的学生。如果你上传过之前的文件，请重新下载提交和评分表"),
-}
-
-// noteMissingExport explains why there is no upload, if students submitted through an LMS.
-func (u *uploader) noteMissingExport(system lms.System) {
-	isFromSystem := func(a *roster.Attempt) bool { return a.System == system }
-	if slices.ContainsFunc(u.Students, func(g *Grade) bool { return slices.ContainsFunc(g.student.Attempts, isFromSystem) }) {
-		u.Notes = append(u.Notes, missingExportNotes[system])
-	}
-}
-
-var missingExportNotes = map[lms.System]i18n.Text{
-	lms.Canvas: i18n.New("To get a file of grades for Canvas, add the export of its grade book",
-		"要得到可上传到 Canvas 的成绩文件，请添加从 Canvas 导出的成绩册"),
-	lms.Moodle: i18n.New("To get a file of grades for Moodle, add the assignment's grading worksheet",
-		"要得到可上传到 Moodle 的成绩文件，请添加这项作业的评分表"),
 }
 
 // addUpload adds `file` to a list of upload files. If a listed file has the same header, the new rows are merged into
@@ -327,38 +260,40 @@ func addUpload(all []*Upload, file *Upload, stem string) []*Upload {
 // uploadHead matches the header rows of an upload file.
 var uploadHead = regexp.MustCompile(`^.*\n(Points Possible,.*\n)?`)
 
-// decideGrades returns the grade to upload for each row of the grade book b, or nil for the rows to leave out.
-func (u *uploader) decideGrades(b lmsBook, assignment string) ([]*lms.Grade, error) {
-	grades := make([]*lms.Grade, len(b.students))
+// decideGrades sets d.rows and d.grades.
+func (u *uploader) decideGrades(d *draft) error {
+	b := d.book
+	d.rows, d.grades = make([]*uploadRow, len(b.students)), make([]*lms.Grade, len(b.students))
 	for i, s := range b.students {
 		// If the grader itself failed, the student is not at fault, so upload no grade instead of 0.
 		if g := u.grades[s]; g != nil && g.Verdict != verdict.Ungraded && !s.Left {
-			// Submitted makes the old grade replaceable. decideZero clears it where necessary.
-			grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: true, Number: s.Numbers[b.System]}
-			grades[i].Excused = g.Excused
+			d.grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Number: s.Numbers[b.System], Excused: g.Excused}
 		}
 	}
 
 	// A trial upload compares the new grades with the export.
-	trial, err := b.Upload(assignment, grades, false)
+	trial, err := b.Upload(d.column, d.grades)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if trial.Max <= 0 {
-		return nil, i18n.Errorf(
+		return i18n.Errorf(
 			"the grade book doesn't say how many points the assignment has. Set its points in %s, and export it again",
 			"成绩册没有说明作业的满分。请在 %s 里设置满分，再重新导出", b.System)
 	}
-	u.dropRepeatedRows(b, trial.Changes, grades)
+	u.dropRepeatedRows(b, trial.Changes, d.grades)
 	statuses := roster.WorksheetColumn(b.GradeBook, "Status")
 	for i, p := range b.People() {
-		if s := b.students[i]; grades[i] != nil {
-			status := roster.MoodleStatus(statuses[p.Number])
-			old := oldGrade{trial.Changes[i], assignmentKey(b.System, trial.Assignment, s), status}
-			grades[i] = u.decideRow(b, s, grades[i], old)
+		if s := b.students[i]; d.grades[i] != nil {
+			g := u.grades[s]
+			d.rows[i] = &uploadRow{
+				Grade: g, Change: trial.Changes[i], book: b, assignment: assignmentKey(b.System, trial.Assignment, s),
+				max: trial.Max, state: u.folder.lmsStateOf(s.ID), isMissing: g.Path == "" && g.Final == 0 && !u.folder.setsPoints(g),
+			}
+			d.grades[i] = u.decideRow(d.rows[i], d.grades[i], roster.MoodleStatus(statuses[p.Number]))
 		}
 	}
-	return grades, nil
+	return nil
 }
 
 // dropRepeatedRows leaves one grade for a student with several rows, as when the exports of two sections were pasted
@@ -380,11 +315,11 @@ func (u *uploader) dropRepeatedRows(b lmsBook, old []lms.Change, grades []*lms.G
 		var cells []string
 		for _, k := range same {
 			grades[k] = nil
-			if cell := normalizeGrade(old[k].Old); old[k].Outcome != lms.New && !slices.Contains(cells, cell) {
+			if cell := lms.NormalizeGrade(b.System, old[k].Old); old[k].Outcome != lms.New && !slices.Contains(cells, cell) {
 				chosen, cells = k, append(cells, cell)
 			}
 		}
-		if len(cells) <= 1 || u.replaceAll || u.selected[s] {
+		if len(cells) <= 1 || u.folder.replaced[s.ID] {
 			grades[chosen] = grade
 			continue
 		}
@@ -394,19 +329,11 @@ func (u *uploader) dropRepeatedRows(b lmsBook, old []lms.Change, grades []*lms.G
 	}
 }
 
-// normalizeGrade returns "40" for the cell "40.00", and leaves other text as it is.
-func normalizeGrade(cell string) string {
-	if n, ok := table.Number(cell); ok {
-		return formatNumber(n)
-	}
-	return cell
-}
-
 // buildFile returns the upload file with a draft's grades.
 func (u *uploader) buildFile(d *draft) *Upload {
 	b := d.book
 	book := withOffsets(*b.GradeBook, u.folder.course.zone)
-	out, _ := book.Upload(d.assignment, d.grades, false) // the trial upload has succeeded
+	out, _ := book.Upload(d.column, d.grades) // the trial upload has succeeded
 
 	file := &Upload{System: b.System, Upload: *out}
 	for i, change := range out.Changes {
@@ -436,23 +363,28 @@ func withOffsets(book lms.GradeBook, zone *time.Location) *lms.GradeBook {
 	return &book
 }
 
-// record adds the grades in an upload file to the histories. It returns true if an
-// earlier batch already wrote different grades into the same export b. The instructor probably uploaded those grades,
-// so b no longer shows what the LMS contains.
-func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
-	filled, differs := false, false
-	for i, s := range b.students {
-		change := file.Changes[i]
-		if u.grades[s] == nil || u.grades[s].Verdict == verdict.Ungraded {
+// record adds the grades in an upload file to the students' histories. It returns true if an earlier command has written
+// different grades into the same worksheet. The instructor probably uploaded those, so the worksheet is outdated.
+func (d *draft) record(file *Upload) (isRefilled bool) {
+	wasFilled, differs := false, false
+	for i, r := range d.rows {
+		if r == nil {
 			continue
 		}
-		h := u.histories[s.ID]
-		filled = filled || slices.ContainsFunc(h[b.System], func(w writtenGrade) bool { return w.Export == b.exportID })
-		if change.Outcome != "" {
-			differs = h.add(b, assignmentKey(b.System, file.Assignment, s), change) || differs
+		written := r.written()
+		wasFilled = wasFilled || slices.ContainsFunc(written, func(w writtenGrade) bool { return w.Export == d.book.hash })
+
+		// An exported grade that equals ours counts as our last upload. That needs a newer export than our last file, which
+		// may have been uploaded since.
+		change := file.Changes[i]
+		isCurrent := len(written) == 0 || d.book.isNewerThan(written[len(written)-1].Export)
+		isOurs := change.Outcome == lms.Unchanged && !r.Excused && !r.isEdited() && isCurrent
+		if change.HasRow() || isOurs {
+			differs = differs || len(written) == 0 || written[len(written)-1].cell() != change.New
+			r.record(change.New, d.book.worksheetHash())
 		}
 	}
-	return filled && differs
+	return wasFilled && differs
 }
 
 // notePoints tells the instructor and the students if the assignment's maximum in the LMS differs from the lab's.

@@ -5,68 +5,52 @@ package batch
 // export shows the grade that was written with it.
 
 import (
-	"maps"
+	"cmp"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 )
 
-// keepReports carries the records of earlier reports over to this command.
-func (u *uploader) keepReports() {
-	for id, stored := range u.storedStates {
-		if stored.Reports != nil {
-			state := u.states[id]
-			state.Reports = maps.Clone(stored.Reports)
-			u.states[id] = state
-		}
-	}
-}
-
-// decideReports sets u.getsReport and u.hasReport for the students in b. The histories must not have `file` yet.
-func (u *uploader) decideReports(b lmsBook, file *Upload) {
+// decideReports sets u.getsReport and u.hasReport for the students in a draft. The histories must not have `file` yet.
+func (u *uploader) decideReports(d *draft, file *Upload) {
 	v := u.folder.studentView(u.now)
-	for i, s := range b.students {
-		g, change, row := u.grades[s], file.Changes[i], bookRow{s, b.System}
-		if g == nil || g.Verdict == verdict.Ungraded || u.getsReport[row] {
+	for i, r := range d.rows {
+		change, row := file.Changes[i], bookRow{d.book.students[i], d.book.System}
+		if u.getsReport[row] {
 			continue
 		}
 
 		// A report would contradict a grade that stays. A student without a submission needs a report only in Moodle,
 		// where it replaces the report on points that were uploaded earlier.
-		hasNewGrade := change.Outcome != "" && change.Outcome != lms.Kept && !g.Excused
-		replacesReport := b.System == lms.Moodle && (g.Final != 0 || u.histories[s.ID].hasPoints(b.System))
-		u.getsReport[row] = hasNewGrade && (g.Path != "" || replacesReport)
+		hasNewGrade := change.Outcome != "" && change.Outcome != lms.Kept && !r.Excused
+		u.getsReport[row] = hasNewGrade && (r.Path != "" || row.system == lms.Moodle)
 		if u.getsReport[row] {
-			u.hasReport[row] = u.recordReport(b, g, change, g.reportHash(v))
+			u.hasReport[row] = u.recordReport(r, change, r.reportHash(v))
 		}
 	}
 }
 
 // recordReport remembers that a student's report has the given hash, and reports whether it was delivered earlier.
-func (u *uploader) recordReport(b lmsBook, g *Grade, change lms.Change, hash string) (isDelivered bool) {
-	state := u.states[g.ID]
-	last, isKnown := state.Reports[b.System]
-	if !isKnown && u.hadSameReport(b, g) {
+func (u *uploader) recordReport(r *uploadRow, change lms.Change, hash string) (isDelivered bool) {
+	b := r.book
+	last, isKnown := r.state.Reports[b.System]
+	if !isKnown && u.hadSameReport(r) {
 		last = writtenReport{Hash: hash}
 	}
-	isAskedFor := u.selected[g.student] || u.replaceAll
-	isDelivered = last.Hash == hash && last.Export != b.exportID && !change.HasRow() && !isAskedFor
+	isAskedFor := u.folder.replaced[r.ID] || u.folder.course.ReplaceGrades
+	isDelivered = last.Hash == hash && (last.Export == "" || b.isNewerThan(last.Export)) && !change.HasRow() && !isAskedFor
 
-	next := writtenReport{Hash: hash, Export: b.exportID}
+	next := writtenReport{Hash: hash}
 	switch {
-	case isDelivered:
-		next.Export = ""
-	case !change.HasRow() && u.Unresolved != nil:
+	case isDelivered, change.HasRow():
+	case u.Unresolved != nil:
 		// The instructor may answer the question with another export, and upload nothing before. That export would
 		// show the same grade, so the report must not count as delivered then.
 		next.Hash = ""
+	default:
+		next.Export = cmp.Or(b.worksheetHash(), "current")
 	}
-	if state.Reports == nil {
-		state.Reports = make(map[lms.System]writtenReport)
-	}
-	state.Reports[b.System] = next
-	u.states[g.ID] = state
+	r.state.Reports[b.System] = next
 	return isDelivered
 }
 

@@ -1,173 +1,128 @@
 package batch
 
-// This file decides a student's row in an upload. A row replaces a grade in the LMS only if that grade came from one of
-// our uploads, or if the instructor asks for it with --replace-grades.
+// This file decides a student's row in an upload, and asks about the grades that no row can correct.
 
 import (
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
-	"github.com/raftlab/raftlab/grader/internal/course/table"
+	"github.com/raftlab/raftlab/internal/i18n"
 )
 
-// An oldGrade describes a student's cell in an exported grade book.
-type oldGrade struct {
-	lms.Change
-	assignment string // the result of assignmentKey
-	status     roster.MoodleStatus
+// An uploadRow is a student's grade, together with the student's cell in an exported grade book.
+type uploadRow struct {
+	*Grade
+	lms.Change // of an upload that replaces no grade
+	book       lmsBook
+	assignment string  // the result of assignmentKey
+	max        float64 // the assignment's points in the LMS
+	state      lmsState
+	// isMissing means that the student has no submission, no excuse, and no points from the course file. That earns no 0
+	// in the LMS, because the download may be older than the student's work, or may lack a whole section.
+	isMissing bool
+}
+
+func (r *uploadRow) isEdited() bool { return r.state.Edits[r.book.System].Grade != "" }
+
+// cell returns the exported grade, as in "40" for "40.00", or "" if there is none.
+func (r *uploadRow) cell() string {
+	if r.Outcome == lms.New {
+		return ""
+	}
+	return lms.NormalizeGrade(r.book.System, r.Old)
+}
+
+// calculated returns the calculated grade on the LMS's scale, or "" for missing work.
+func (r *uploadRow) calculated() string {
+	if r.isMissing {
+		return ""
+	}
+	return r.New
 }
 
 // decideRow returns a version of `grade` to upload for a student, or nil.
-func (u *uploader) decideRow(b lmsBook, s *roster.Student, grade *lms.Grade, old oldGrade) *lms.Grade {
-	h := u.histories[s.ID]
-	hasWork := u.grades[s].hasWork()
+func (u *uploader) decideRow(r *uploadRow, grade *lms.Grade, status roster.MoodleStatus) *lms.Grade {
+	written := r.written()
 	switch {
-	case grade.Excused:
-		return u.decideExcused(b, s, grade, old)
-	case !hasWork && u.now.Before(u.folder.lastFreeMoment(s, u.folder.course.freeDays(s))) && !u.selected[s]:
-		return u.postponeZero(b, s, grade, old)
-	case old.status.IsReopened() && !u.selected[s]:
+	case r.Excused && r.book.System != lms.Canvas:
+		// Only Canvas has a grade for an excuse, and an upload can't delete a grade in Moodle. An empty cell proves nothing,
+		// because the worksheet shows only the grade of the newest attempt.
+		if r.Outcome == lms.Kept || len(written) > 0 {
+			u.gradedExcused[r.student] = string(r.book.System)
+		}
+		return nil
+	case status.IsReopened() && !u.folder.replaced[r.ID]:
 		// The row would grade the new, empty attempt, after which Moodle may open the next one.
-		if all := h[b.System]; len(all) == 0 || formatNumber(all[len(all)-1].Points) != old.New {
-			u.reopened[s] = old.New
-		}
-		return nil
-	case old.Outcome == lms.Unchanged:
-		grade.Replace = u.selected[s] || h.mayDiffer(b, old.Change)
-	case !hasWork:
-		return u.decideZero(b, s, grade, old)
-	case old.Outcome == lms.Kept && !old.Final:
-		grade.Replace = u.decideReplacement(b, s, old)
-	}
-	return grade
-}
-
-// decideExcused returns the row for an excused student, or nil. Only Canvas has a grade for that, and an upload can't
-// delete a grade in Moodle.
-func (u *uploader) decideExcused(b lmsBook, s *roster.Student, grade *lms.Grade, old oldGrade) *lms.Grade {
-	if b.System != lms.Canvas {
-		// An empty cell proves nothing, because the worksheet shows only the grade of the newest attempt.
-		if old.Outcome == lms.Kept || len(u.histories[s.ID][b.System]) > 0 {
-			u.gradedExcused[s] = string(b.System)
+		if !r.isMissing && (len(written) == 0 || written[len(written)-1].cell() != r.New) {
+			u.reopened[r.student] = r.New
 		}
 		return nil
 	}
-	if old.Outcome == lms.Kept && !old.Final {
-		grade.Replace = u.decideReplacement(b, s, old)
-	}
-	return grade
-}
 
-// earlierPoints returns the points from our uploads that the LMS may have for a student. Once Moodle has reopened an
-// attempt, the worksheet no longer shows the grade of the earlier one, which still counts.
-func (u *uploader) earlierPoints(b lmsBook, s *roster.Student, old oldGrade) []float64 {
-	h := u.histories[s.ID]
-	if all := h[b.System]; old.status.IsReopened() && len(all) > 0 {
-		return []float64{all[len(all)-1].Points}
-	}
-	return h.mayBeInLMS(b, old.Old)
-}
-
-// lastFreeMoment returns the time until which a student can submit a part of the lab without a penalty. It includes the
-// team's extensions, the given free days and the grace period. It is zero if the lab has no deadline.
-func (f *folder) lastFreeMoment(s *roster.Student, freeDays int) time.Time {
-	var due time.Time
-	for _, p := range f.assignment.lab.Parts {
-		if f.assignment.gradesPart(p) {
-			due = laterTime(due, f.teamDeadline(s.Mates, p))
+	mayReplace := u.reviewCell(r)
+	switch {
+	case !r.isMissing:
+		grade.Replace = mayReplace || (r.Outcome == lms.Unchanged && !r.isEdited() && r.mayDiffer())
+		return grade
+	case r.Outcome == lms.Kept:
+		if mayReplace {
+			u.staleGrades[r.student] = r.cell()
 		}
+		return grade
+	case r.Outcome == lms.New:
+		u.missing[r.student] = true
 	}
-	if due.IsZero() {
-		return due
-	}
-	late := f.course.latePolicy()
-	return late.End(due, freeDays).Add(late.Grace)
-}
-
-// postponeZero handles a student who has no submission, but can still submit without a penalty. The result changes no
-// grade. An upload can't empty a cell in Moodle, so a grade that we uploaded earlier becomes a question.
-func (u *uploader) postponeZero(b lmsBook, s *roster.Student, zero *lms.Grade, old oldGrade) *lms.Grade {
-	ours := u.earlierPoints(b, s, old)
-	u.keptPoints[bookRow{s, b.System}] = highest(ours)
-	if slices.Contains(ours, 0) {
-		u.earlyZeros[s] = string(b.System)
-	}
-
-	if old.Outcome == lms.Kept {
-		zero.Submitted = false // lists the old grade as one that stays
-		return zero
-	}
-	u.notDue[s] = true
 	return nil
 }
 
-// decideZero returns the version of `zero` to upload for a student who has no submission. If the LMS keeps points from
-// an earlier upload, it adds them to u.keptPoints.
-func (u *uploader) decideZero(b lmsBook, s *roster.Student, zero *lms.Grade, old oldGrade) *lms.Grade {
-	if old.Outcome == lms.Kept && !old.Final && u.mayReplaceWithZero(b, s, old) {
-		zero.Replace = u.decideReplacement(b, s, old)
-		if zero.Replace && !u.selected[s] && u.histories[s.ID].provenance(b, old.assignment, old.Old) != fromUpload {
-			u.overwritten[s] = old.Old + " → " + old.New // even with --replace-grades=all
+// checkRows asks the questions that decideRow has collected, and adds its notes.
+func (u *uploader) checkRows() {
+	var unexplained, missing []string
+	for _, g := range u.Students {
+		if u.unexplained[g.student] != "" {
+			unexplained = append(unexplained, g.ID)
 		}
-	} else {
-		zero.Submitted = false
+		if u.missing[g.student] {
+			missing = append(missing, formatStudents(g.student))
+		}
 	}
 
-	if old.Outcome == lms.Kept && !zero.Replace && u.unexplained[s] == "" {
-		u.keptPoints[bookRow{s, b.System}] = highest(u.histories[s.ID].mayBeInLMS(b, old.Old))
+	ask := func(noteID string, subjects map[*roster.Student]string, message, remedy i18n.Text) {
+		u.noteAssumption(noteID, message, remedy, func(g *Grade) string { return subjects[g.student] })
 	}
-	return zero
-}
+	open, q := u.unconfirmed("unexplained-grade", func(g *Grade) string { return u.unexplained[g.student] })
+	u.noteStudents(
+		i18n.New("The grade book has a grade from before our first or our last upload (grade book ≠ calculated)",
+			"成绩册里的成绩早于第一次或上一次上传（成绩册 ≠ 计算出的成绩）"),
+		i18n.Sprintf("To upload the calculated grades: %s. Leave out each student whose grade was entered by hand. To keep the grade book's: %s",
+			"要上传计算出的成绩：%s。手工录入了成绩的学生请不要列出。要保留成绩册里的成绩：%s", u.replaceFlag(unexplained...), q.flag()),
+		open)
+	ask("stale-upload", u.staleGrades,
+		i18n.New("These students now have no submission, but the grade book has points from an earlier upload",
+			"这些学生现在没有提交，但成绩册里还有之前上传的分数"),
+		i18n.New("Restore their submissions, or correct their grades in the grade book", "请恢复他们的提交，或在成绩册里改正成绩"))
+	ask("graded-excused", u.gradedExcused,
+		i18n.New("These students are excused, but may have a grade in the grade book", "这些学生已免修，但成绩册里可能有他们的成绩"),
+		i18n.New("Delete or exclude their grades there, and then confirm", "请在成绩册里删除或排除他们的成绩，然后确认"))
+	ask("reopened", u.reopened,
+		i18n.New("Moodle has reopened the attempt, so the upload leaves out the grade", "Moodle 重新开放了提交，所以上传文件不含该成绩"),
+		i18n.New("To grade the new, empty attempt with it: --replace-grades=STUDENTS",
+			"要把它记在新的空白提交上：--replace-grades=STUDENTS"))
+	ask("old-report", u.oldReports,
+		i18n.New("The grade changes, but the comment in Moodle has an earlier report", "成绩变了，但 Moodle 的评语里还是之前的报告"),
+		i18n.New("Delete that report from the comment, and download the worksheet again", "请从评语里删除那份报告，再重新下载评分表"))
 
-// highest returns the highest of some points, or 0 if there are none.
-func highest(points []float64) float64 { return slices.Max(append(points, 0)) }
-
-// mayReplaceWithZero reports whether the upload may replace the grade in the LMS of a student who has no submission.
-// Such a grade was usually entered by hand, for example after an oral exam, so even --replace-grades=all keeps it. The
-// exceptions are a student whom the instructor names, and a grade from a recent upload file, for example because the
-// student was in the wrong team.
-func (u *uploader) mayReplaceWithZero(b lmsBook, s *roster.Student, old oldGrade) bool {
-	h := u.histories[s.ID]
-	if u.selected[s] || h.wroteRecently(b, old.assignment, old.Old) {
-		return true
+	note := func(students []string, en, zh string) {
+		if students != nil {
+			u.Notes = append(u.Notes, i18n.Sprintf(en, zh, strings.Join(slices.Sorted(slices.Values(students)), ", ")))
+		}
 	}
-	if h.hasPoints(b.System) && highest(h.mayBeInLMS(b, old.Old)) == 0 {
-		u.edited[s] = old.Old + " ≠ " + old.New
-	}
-	return false
-}
-
-// decideReplacement reports whether the upload replaces a student's existing grade in the LMS. If the grade may have
-// been entered by hand, and Course.ReplaceOnly doesn't cover the student, it adds the student to u.edited,
-// u.overwritten or u.unexplained.
-func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, old oldGrade) bool {
-	h := u.histories[s.ID]
-	from := h.provenance(b, old.assignment, old.Old)
-	switch {
-	case from == fromUpload || u.selected[s] || u.replaceAll:
-		return true
-	case from == editedInLMS:
-		u.edited[s] = old.Old + " ≠ " + old.New
-		return false
-	case h.contains(b.System, old.Old):
-		// The grade is that of an outdated upload file. Either the newer file was never uploaded, or a teacher has entered
-		// the same number since, such as a 0 for copying. Only the instructor can tell.
-		u.unexplained[s] = old.Old + " ≠ " + old.New
-		return false
-	case u.folder.course.ReplaceGrades:
-		u.overwritten[s] = old.Old + " → " + old.New
-		return true
-	case h.mayBeAutomatic(b, old.Old):
-		u.unexplained[s] = old.Old + " ≠ " + old.New
-	}
-	return false
-}
-
-// mayBeAutomatic reports whether a cell may have the 0 that Canvas gives for missing work. It gives none to a student
-// who has a grade already.
-func (h uploadHistory) mayBeAutomatic(b lmsBook, cell string) bool {
-	points, isNumber := table.Number(cell)
-	return b.System == lms.Canvas && isNumber && points == 0 && len(h[b.System]) == 0
+	note(missing, "The downloads have no submission from these students, so an upload gives them no grade: %s",
+		"下载的文件里没有这些学生的提交，所以上传文件不给他们成绩：%s")
+	note(u.newEdits, "These grades were edited in the grade book, and count instead of the calculated ones: %s",
+		"这些成绩在成绩册里被改过，将取代计算出的成绩：%s")
+	note(u.overwritten, "--replace-grades replaces grades that someone may have entered in the grade book: %s",
+		"--replace-grades 会替换一些可能是手工录入成绩册的成绩：%s")
 }

@@ -8,6 +8,7 @@ package batch
 //   - Releases up to 0.15 didn't record which reports they wrote for upload.
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 
@@ -15,43 +16,39 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 )
 
-// rebuildUploadHistories fills the histories of a folder that stores none. `past` is its last grade book, or nil.
-func (s *Store) rebuildUploadHistories(histories map[string]uploadHistory, past *pastBook) {
-	if past != nil && past.uploads != nil {
-		importUploads(histories, s.readPastBook("grades.previous.json"))
-		importUploads(histories, past)
-	}
-}
-
-// importUploads adds the grades that an earlier command wrote for upload to each student's history of uploads. `past`
-// is that command's grade book, or nil.
-func importUploads(histories map[string]uploadHistory, past *pastBook) {
-	if past == nil {
+// rebuildUploads fills the histories of a folder that stores none, from its last two grade books. `past` may be nil.
+func (f *folder) rebuildUploads(past *pastBook) {
+	if past == nil || past.uploads == nil || uploadsAreStored(f.storedStates) {
 		return
 	}
-
-	for _, u := range past.uploads {
-		b := lmsBook{GradeBook: &lms.GradeBook{System: u.System}, exportID: "unknown"}
-		for _, s := range u.Students {
-			h := histories[s.ID]
-			if h == nil {
-				continue
-			}
+	var files []Upload
+	if previous := f.store.readPastBook("grades.previous.json"); previous != nil {
+		files = previous.uploads
+	}
+	for _, file := range append(files, past.uploads...) {
+		for _, s := range file.Students {
+			r := &uploadRow{book: lmsBook{GradeBook: &lms.GradeBook{System: file.System}}, state: f.lmsStateOf(s.ID)}
 			// The instructor already agreed to replace the old grade, so don't treat it as a manual edit.
-			if s.Outcome == lms.Changed {
-				h.add(b, "", lms.Change{New: s.Old})
+			if s.IsChanged() {
+				r.record(lms.NormalizeGrade(file.System, s.Old), "")
 			}
-			h.add(b, "", s.Change)
+			if !s.IsKept() {
+				r.record(s.New, "")
+			}
 		}
 	}
 }
 
-// hadSameReport reports whether a release that recorded no reports has written g's for upload, before the export b. It
-// can't tell if the report has had secrets, which may have been revealed since.
-func (u *uploader) hadSameReport(b lmsBook, g *Grade) bool {
-	c := u.folder.course
-	isEarlier := func(w writtenGrade) bool { return w.Export != b.exportID }
-	if u.past == nil || c.Feedback.Hidden != nil || c.hidesSeeds() || !slices.ContainsFunc(u.histories[g.ID][b.System], isEarlier) {
+func uploadsAreStored(states map[string]reviewState) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(states)), func(s reviewState) bool { return s.Uploads != nil })
+}
+
+// hadSameReport reports whether a release that recorded no reports has written a row's report for upload, before the
+// row's export. It can't tell if the report has had secrets, which may have been revealed since.
+func (u *uploader) hadSameReport(r *uploadRow) bool {
+	c, g := u.folder.course, r.Grade
+	isEarlier := func(w writtenGrade) bool { return w.Export != "" && w.Export != r.book.hash }
+	if u.past == nil || c.Feedback.Hidden != nil || c.hidesSeeds() || !slices.ContainsFunc(r.written(), isEarlier) {
 		return false
 	}
 	return slices.ContainsFunc(u.past.Students, func(was pastGrade) bool {

@@ -221,7 +221,7 @@ func compareResults(program *grader.Program, was, is, all *grader.Result) *Verif
 func testPattern(res *grader.Result) *regexp.Regexp {
 	var names []string
 	for _, t := range testsOf(res) {
-		names = append(names, regexp.QuoteMeta(t.Part+"/"+t.Name))
+		names = append(names, regexp.QuoteMeta(t.ID()))
 	}
 	return regexp.MustCompile("^(" + strings.Join(names, "|") + ")$")
 }

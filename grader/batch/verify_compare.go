@@ -93,10 +93,10 @@ func (v *Verification) compareScoredFacts(lab *grader.Lab, course *Course, was, 
 	hasAdvice := func(t *grader.TestResult) bool { return lab.EnforceAdvice(asPassed(t)).Status == grader.Failed }
 	again := make(map[string]*grader.TestResult)
 	for _, t := range testsInParts(is) {
-		again[t.Part+"/"+t.Name] = &t
+		again[t.ID()] = &t
 	}
 	for _, t := range testsInParts(was) {
-		name := t.Part + "/" + t.Name
+		name := t.ID()
 		a, b := &t, again[name]
 		if b == nil {
 			continue // compareTest has reported it
@@ -115,7 +115,7 @@ func (v *Verification) compareCoursePoints(was, is *Grade) {
 	hasCaps := was.course.Safety != SafetyRules{}
 	for i := range min(len(was.Tests), len(is.Tests)) {
 		a, b := was.Tests[i], is.Tests[i]
-		name := b.Part + "/" + b.Name
+		name := b.ID()
 		v.ofGrade.compare(name+": points in the course", round(a.Points), round(b.Points))
 		if hasCaps {
 			v.ofGrade.compare(name+": caps the points", a.unsafe, b.unsafe)
@@ -205,11 +205,11 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 		}
 	}
 	for _, t := range testsOf(was) {
-		had[t.Part+"/"+t.Name] = true
+		had[t.ID()] = true
 	}
 
 	is := all.Only(func(t *grader.TestResult) bool {
-		if had[t.Part+"/"+t.Name] {
+		if had[t.ID()] {
 			return true
 		}
 		v.Left++
@@ -230,14 +230,14 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 		parts[is.Parts[i].Name] = &is.Parts[i]
 		for k := range is.Parts[i].Tests {
 			t := &is.Parts[i].Tests[k]
-			tests[t.Part+"/"+t.Name] = t
+			tests[t.ID()] = t
 		}
 	}
 
 	for i := range was.Parts {
 		p := &was.Parts[i]
 		for k := range p.Tests {
-			v.compareTest(&p.Tests[k], tests[p.Tests[k].Part+"/"+p.Tests[k].Name])
+			v.compareTest(&p.Tests[k], tests[p.Tests[k].ID()])
 		}
 		again := parts[p.Name]
 		if again == nil {
@@ -310,7 +310,7 @@ func (v *Verification) compareExtraTests(was, is *grader.Result) *grader.Result 
 
 // compareTest compares the stored and the new result of one test. The new result is nil if the test no longer exists.
 func (v *Verification) compareTest(was, is *grader.TestResult) {
-	name := was.Part + "/" + was.Name
+	name := was.ID()
 	if is == nil {
 		v.ofGrade.add("%s: it is in the record, but not in the new grading", name)
 		return

@@ -80,7 +80,7 @@ func failingRuns(res *grader.Result) (runs []failingRun) {
 func (was failingRun) interpret(ctx context.Context, command []string, j Job) InterpretedRun {
 	j.Spec.Seed = was.Seed
 	j.Spec.Seeds = 1
-	j.interpretedTest = was.Part + "/" + was.Test
+	j.interpretedTest = was.TestID()
 	j.Key = j.Spec.Key(j.Submission)
 
 	undecided := func(reason i18n.Text) InterpretedRun {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/raftlab/raftlab/internal/dev/corpus"
 )
@@ -21,7 +22,7 @@ const (
 func classInputs(students int) []input {
 	c := &class{students: students, latest: make(map[int]string)}
 	const course = "batch course"
-	const single = "batch course/lab1/week3/submissions.zip course/lab1/book.csv --lab raft --out results"
+	const single = "batch course/lab1/week3/submissions.zip export.csv --lab raft --out results"
 	return []input{{
 		name:    fmt.Sprint("batch/", students),
 		create:  c.createBatch,
@@ -75,11 +76,18 @@ func (c *class) create(w *workspace, labs int) (err error) {
 	}
 
 	roster := "student,name,canvas_user_id\n"
+	export := "Student,ID,SIS Login ID,Section"
+	for lab := 1; lab <= labs; lab++ {
+		export += fmt.Sprintf(",Lab %d (3%[1]d)", lab)
+	}
+	export += "\nPoints Possible,,," + strings.Repeat(",100", labs) + "\n"
 	for n := range c.students {
 		roster += fmt.Sprintf("%s,%[1]s,%d\n", c.id(n), canvasID(n))
+		export += fmt.Sprintf("%s,%d,%[1]s,A", c.id(n), canvasID(n)) + strings.Repeat(",", labs) + "\n"
 	}
 	const settings = "time_zone = 'UTC'\nlate = {per_day = 10, free_days = 3}\n"
-	err = cmp.Or(w.write("course/roster.csv", []byte(roster)), w.write("course/semester.toml", []byte(settings)))
+	err = cmp.Or(w.write("course/roster.csv", []byte(roster)), w.write("course/semester.toml", []byte(settings)),
+		w.write("export.csv", []byte(export)), w.write("course/canvas-export.csv", []byte(export)))
 	for lab := 1; lab <= labs && err == nil; lab++ {
 		err = c.createLab(w, lab)
 	}
@@ -92,16 +100,13 @@ func canvasID(student int) int { return 10_000 + student }
 func (c *class) createLab(w *workspace, lab int) error {
 	dir := fmt.Sprint("course/lab", lab)
 	settings := fmt.Sprintf("lab = 'raft'\nassignment = 'Lab %d'\ndue = 2026-%02[1]d-10T17:00:00\n", lab)
-	book := fmt.Sprintf("Student,ID,SIS Login ID,Section,Lab %d (3%[1]d)\nPoints Possible,,,,100\n", lab)
 	everyone := make([]int, c.students)
 	for n := range everyone {
 		everyone[n] = n
-		book += fmt.Sprintf("%s,%d,%[1]s,A,\n", c.id(n), canvasID(n))
 	}
 
 	tests := os.DirFS(filepath.Join(w.dir, "sample/lab/.gradings/labs"))
-	err := cmp.Or(w.write(dir+"/grade.toml", []byte(settings)), w.write(dir+"/book.csv", []byte(book)),
-		os.CopyFS(filepath.Join(w.dir, dir, ".gradings/labs"), tests))
+	err := cmp.Or(w.write(dir+"/grade.toml", []byte(settings)), os.CopyFS(filepath.Join(w.dir, dir, ".gradings/labs"), tests))
 	for week := 1; week <= downloads && err == nil; week++ {
 		err = c.download(w, lab, week, everyone)
 	}

@@ -47,7 +47,7 @@
 // [Assumption] describe the assumptions that Build records. Package batch detects the following ones in the finished
 // Roster:
 //
-//   - A student who is missing from a newer grade book of their section is still in the class.
+//   - A student who is missing from a newer worksheet is still in the class.
 //   - Students with the same word in the column of teams are a team, even if one download has different code by them.
 //   - A time is right, even if it is months from the deadline.
 //   - A change of teams doesn't apply to earlier attempts.

@@ -198,9 +198,9 @@ func (t *inputTable) findDropped(old *inputTable) (gone []*Student) {
 }
 
 // overrules reports whether t takes precedence over an older table. It does if they share a student, and either both
-// assign groups, or both are grade books of the same system, such as Moodle.
+// assign groups, or both are grade books of the same system. For Canvas, the export that was given last always counts.
 func (t *inputTable) overrules(old *inputTable) bool {
-	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
+	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System && t.Book.System != lms.Canvas
 	bothHaveGroups := t.Grouping != "" && old.Grouping != ""
 	return (sameSystem || bothHaveGroups) && t.sharesStudent(old)
 }

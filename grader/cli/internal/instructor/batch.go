@@ -52,7 +52,8 @@ func (c *Commands) BatchCommand() *cobra.Command {
 		Long: c.Tr(`Grade the submissions of a class. Pass the download from Canvas, Moodle, Gradescope,
 Blackboard or Classroom 50 as it is, or a folder with one folder or archive per student.
 
-Also pass the exported grade book to get it filled in for upload. An upload corrects the
+Also pass the exported grade book to get it filled in for upload. For Canvas, only a
+command that is given an export of the last hour writes an upload. An upload corrects the
 grades from earlier uploads, and keeps all others. Add a roster to include names, groups
 and students who submitted nothing. It can come from one of these systems, or be a CSV
 or .xlsx file with some of the columns student, name, email, team, path, commit, folder
@@ -64,7 +65,7 @@ gets points, or the reason why there are none.
 The results folder keeps every attempt, table and course file, so later commands need
 only the new files. If a batch is interrupted, run the same command again to continue.
 
-To grade a whole semester, pass a course folder instead:
+To grade a whole semester, pass a course folder instead, and for an upload also the export:
 
   semester.toml      marks the course, and has the settings that all labs share
   roster.csv         the students
@@ -83,7 +84,8 @@ that lab's folder instead of the course.`,
 			`为全班的提交评分。从 Canvas、Moodle、Gradescope、Blackboard 或 Classroom 50 下载的文件
 可以直接使用；也可以给出一个文件夹，其中每个学生一个文件夹或压缩包。
 
-如果加上导出的成绩册，grade 会填好成绩，供你上传。上传会更正之前上传的成绩，保留其他成绩。
+如果加上导出的成绩册，grade 会填好成绩，供你上传。对于 Canvas，只有在命令里给出一小时内导出的
+成绩册，才会生成上传文件。上传会更正之前上传的成绩，保留其他成绩。
 再加上学生名单，就有姓名和小组，没有提交的学生也会列出。名单可以来自这些系统，也可以是 CSV 或
 .xlsx 文件，包含 student、name、email、team、path、commit、folder 和 submitted 中的几列。
 
@@ -92,7 +94,7 @@ that lab's folder instead of the course.`,
 结果文件夹会保存每次提交、表格和课程文件，之后的命令只需给出新内容。批次中断后，再运行同一条
 命令就会继续。
 
-要为整个学期评分，请改为给出课程文件夹：
+要为整个学期评分，请改为给出课程文件夹；需要上传文件时，再加上导出的成绩册：
 
   semester.toml      标记这是一门课程，并含有各实验共用的设置
   roster.csv         学生名单
@@ -109,6 +111,7 @@ grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。�
 		Example: `  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
   grade batch course/
+  grade batch course/ ~/Downloads/export.csv
   grade batch --out results/ --explain ada`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			// An empty --out, as from an unset shell variable, remains a mistake.
@@ -127,8 +130,7 @@ grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。�
 				return nil // findCourse and batchCourse check the other arguments
 			}
 			if f.explain != "" && len(args) > 0 {
-				return i18n.Errorf("--explain only reads the results folder, so it takes no files: found %s",
-					"--explain 只读取结果文件夹，不需要其他文件，却给了 %s", args[0])
+				return errExplainWithFile(args[0])
 			}
 			if f.erase != "" && (len(args) > 0 || f.course != "" || f.regrade != "" || f.explain != "") {
 				return i18n.Errorf("--erase takes no files, --course, --regrade or --explain. Use a separate command for those",
@@ -176,6 +178,11 @@ grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。�
 	c.addQueueFlags(cmd, &f.queue)
 	fl.SortFlags = false
 	return cmd
+}
+
+func errExplainWithFile(file string) error {
+	return i18n.Errorf("--explain only reads the results folder, so it takes no files: found %s",
+		"--explain 只读取结果文件夹，不需要其他文件，却给了 %s", file)
 }
 
 // GradingCommand returns the hidden command that grade batch runs in a child process to grade one submission.
@@ -524,14 +531,15 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 		return cmp.Or(session.WriteJSON(c.Stdout, struct {
 			Out string `json:"out"`
 			*batch.Summary
-			Class      batch.Class      `json:"class"`
-			Missing    []string         `json:"missing,omitempty"`
-			Notes      []i18n.Text      `json:"notes,omitempty"`
-			Unresolved []i18n.Text      `json:"unresolved,omitempty"`
-			Uploads    []*batch.Upload  `json:"uploads,omitempty"`
-			Waiting    semester.Waiting `json:"waiting,omitzero"`
-			Files      []string         `json:"files"` // relative to Out; students/*/ means every student's folder
-		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Waiting, book.Files}), exit)
+			Class       batch.Class      `json:"class"`
+			Missing     []string         `json:"missing,omitempty"`
+			Notes       []i18n.Text      `json:"notes,omitempty"`
+			Unresolved  []i18n.Text      `json:"unresolved,omitempty"`
+			Uploads     []*batch.Upload  `json:"uploads,omitempty"`
+			Waiting     semester.Waiting `json:"waiting,omitzero"`
+			NeedsExport bool             `json:"needsExport,omitempty"`
+			Files       []string         `json:"files"` // relative to Out; students/*/ means every student's folder
+		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Waiting, book.NeedsExport, book.Files}), exit)
 	}
 
 	if s.Changes != nil {
@@ -545,7 +553,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	}
 
 	c.printResults(book, s, r.class)
-	c.printUploads(book, r.course.ReplaceGrades)
+	c.printUploads(book)
 	c.printUnresolved(book.Unresolved)
 	if book.Unresolved != nil {
 		c.Print("Pass each new or corrected file to grade batch with the same --out, and a course file with --course. "+
@@ -561,6 +569,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	}
 	c.printNextSteps(store.Dir(), book)
 	c.printWaiting(book.Waiting)
+	c.printExportSteps("grade batch --out "+shell.Quote(store.Dir()), r.class.ExportPath(), book.NeedsExport, book.Unresolved != nil)
 	return exit
 }
 

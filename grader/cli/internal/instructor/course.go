@@ -26,6 +26,7 @@ type courseTarget struct {
 	lab string // the lab whose results --out names, or ""
 
 	regraded []string // the labs among the arguments of a regrade
+	exports  []string // the other arguments
 }
 
 // findCourse returns the course that is among the arguments, or else the course to which the results folder belongs. It
@@ -33,7 +34,6 @@ type courseTarget struct {
 func findCourse(args []string, f *bookFlags) (*courseTarget, error) {
 	out := f.out
 	t := &courseTarget{out: out}
-	var others []string
 	for _, arg := range args {
 		if course := semester.CourseOfLab(arg); course != "" {
 			if f.regrade == "" || (t.dir != "" && semester.Relative(t.dir, course) != ".") {
@@ -47,7 +47,7 @@ func findCourse(args []string, f *bookFlags) (*courseTarget, error) {
 		if t.dir == "" && semester.IsCourse(arg) {
 			t.dir = arg
 		} else {
-			others = append(others, arg)
+			t.exports = append(t.exports, arg)
 		}
 	}
 
@@ -65,10 +65,11 @@ func findCourse(args []string, f *bookFlags) (*courseTarget, error) {
 		return nil, nil
 	case out == "":
 		return nil, errNoOut()
-	case others != nil:
-		return nil, i18n.Errorf(
-			"the grades in %s follow from the files in the course %s, so it takes no others. Move %s into a lab's folder there",
-			"%s 里的成绩由课程 %s 里的文件决定，所以不接受别的文件。请把 %s 移到该课程某个实验的文件夹里", out, semester.Name(t.dir), others[0])
+	}
+	for _, arg := range t.exports {
+		if t.lab != "" || !slices.Contains(semester.TableSuffixes, strings.ToLower(filepath.Ext(arg))) {
+			return nil, semester.ErrNoExport(arg, t.dir)
+		}
 	}
 	return t, nil
 }
@@ -118,6 +119,9 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 	if f.erase != "" && (f.explain != "" || f.regrade != "") {
 		return i18n.Errorf("use --erase in a separate command", "请用单独的命令执行 --erase")
 	}
+	if f.explain != "" && t.exports != nil {
+		return errExplainWithFile(t.exports[0])
+	}
 	if f.explain != "" {
 		return c.explainInCourse(f, t)
 	}
@@ -133,7 +137,7 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 	if err != nil {
 		return err
 	}
-	r := &semester.Request{Dir: t.dir, Formats: formats, Now: time.Now(), Confirm: f.confirm}
+	r := &semester.Request{Dir: t.dir, Exports: t.exports, Formats: formats, Now: time.Now(), Confirm: f.confirm}
 	r.RegradeOnly, r.Erase = t.regraded, f.erase
 	r.ReplaceGrades, r.ReplaceOnly = f.replacements()
 
@@ -183,7 +187,7 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	}
 
 	for _, lab := range o.Labs {
-		c.printLab(o, lab, labs[lab.Name], replacesGrades(r, lab.Name))
+		c.printLab(o, lab, labs[lab.Name])
 	}
 	if o.SetAside != nil {
 		c.Print("Ignored: %s\n\n", "已忽略：%s\n\n", session.Printable(strings.Join(o.SetAside, ", ")))
@@ -198,28 +202,34 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	}
 
 	c.printUnresolved(o.Questions())
-	c.printCourseSteps(t, r, o, labs)
+	c.printCourseSteps(t, o, labs)
 	if r.Erase != "" {
 		fmt.Fprintf(c.Stdout, "\n%s\n", session.Printable(semester.RemainingCopies(r.EraseElsewhere != nil).In(c.Lang)))
 	}
 	c.printWaiting(o.Waiting())
+	needsExport := slices.ContainsFunc(o.Labs, func(lab *semester.LabOutcome) bool { return lab.NeedsExport })
+	c.printExportSteps(t.command(), cmp.Or(t.exports...), needsExport, o.Questions() != nil)
 	return exit
 }
 
-// replacesGrades reports whether a plain --replace-grades applies to a lab.
-func replacesGrades(r *semester.Request, lab string) bool {
-	return r.ReplaceGrades || slices.Contains(r.ReplaceOnly, lab)
+// command returns the command that grades the course into the same results folder.
+func (t *courseTarget) command() string {
+	command := "grade batch " + shell.Quote(t.dir)
+	if semester.Relative(t.dir, t.out) != semester.ResultsDir {
+		command += " --out " + shell.Quote(t.out)
+	}
+	return command
 }
 
 // printLab prints the part of a run's outcome that concerns one lab.
-func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, graded gradedLab, replaceGrades bool) {
+func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, graded gradedLab) {
 	if lab.NoNews {
 		unused := ""
 		if n := len(graded.book.Class.Unused); n > 0 { // they may be new, although they change no grade
 			unused = c.Tr(" (files not used: %d, see batch.json)", "（没有使用的文件：%d 个，见 batch.json）", n)
 		}
 		pending := ""
-		if graded.book.Uploads != nil && !lab.SameUploads {
+		if slices.ContainsFunc(graded.book.Uploads, (*batch.Upload).HasRows) {
 			pending = c.Tr(". Its files for upload are those of the last run: upload them only once",
 				"。它的上传文件与上一次运行时相同，请只上传一次")
 		}
@@ -250,23 +260,23 @@ func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, grade
 	}
 	if !o.Preview {
 		c.printResults(graded.book, graded.summary, graded.book.Class)
-		c.printUploads(graded.book, replaceGrades)
+		c.printUploads(graded.book)
 	}
 }
 
 // printCourseSteps ends a run with the files that the instructor should open, upload and commit.
-func (c *Commands) printCourseSteps(t *courseTarget, r *semester.Request, o *semester.Outcome, labs map[string]gradedLab) {
+func (c *Commands) printCourseSteps(t *courseTarget, o *semester.Outcome, labs map[string]gradedLab) {
 	for _, lab := range o.Labs {
 		dir, graded := filepath.Join(t.out, lab.Name), labs[lab.Name]
-		// The last run has asked for this lab's upload. A second one would undo the grades that were entered since.
-		if lab.NoNews {
-			continue
-		}
-		if lab.SameUploads {
-			c.printNoUpload(dir, lab.Name, graded.book, replacesGrades(r, lab.Name))
-		}
-		if lab.Started {
-			c.printUploadSteps(dir, graded.book)
+		switch {
+		case lab.NoNews:
+			// The last run has asked for the upload of a worksheet, and an export from Canvas needs none.
+			c.printDeliveredReports(dir, lab.Name, graded.book)
+		case lab.Started:
+			if lab.SameUploads {
+				c.Print("%s has no grades to upload.\n", "%s 没有成绩需要上传。\n", session.Printable(dir))
+			}
+			c.printUploadSteps(dir, lab.Name, graded.book)
 		}
 	}
 	inResults := func(name string) string { return session.Printable(filepath.Join(t.out, name)) }
@@ -284,32 +294,6 @@ func (c *Commands) printCourseSteps(t *courseTarget, r *semester.Request, o *sem
 		c.Print("Commit these files in %s: %s\n", "请提交（commit）%s 里的这些文件：%s\n",
 			session.Printable(semester.Name(t.dir)), session.Printable(strings.Join(o.Written, " ")))
 	}
-}
-
-// printNoUpload says that a lab's upload files in `dir` have no rows. It doesn't claim that the LMS has the grades,
-// because only the last export is known.
-func (c *Commands) printNoUpload(dir, lab string, book *batch.GradeBook, replaceGrades bool) {
-	var replaceable []string
-	for _, u := range book.Uploads {
-		for _, s := range u.Students {
-			if s.IsKept() && !s.Final {
-				replaceable = append(replaceable, s.ID)
-			}
-		}
-	}
-	if replaceable == nil {
-		c.Print("%s has no grades to upload, judging by the last export of the grade book.\n",
-			"根据最近一次导出的成绩册，%s 没有成绩需要上传。\n", session.Printable(dir))
-		return
-	}
-
-	// The plain flag has kept these grades as edited, so they can only be replaced by name.
-	value := shell.Quote(lab)
-	if replaceGrades {
-		value = semester.ScopedNames(lab, replaceable)
-	}
-	c.Print("%s has no grades to upload, unless you add --replace-grades=%s.\n",
-		"%s 没有成绩需要上传，除非加上 --replace-grades=%s。\n", session.Printable(dir), session.Printable(value))
 }
 
 // explainInCourse implements --explain for a course. It reads the results of the last run, and changes no files.

@@ -1,14 +1,12 @@
 package instructor
 
 // This file contains the code that grade batch and grade batch merge share. Both commands open a results folder and
-// write its grade book, the table of final grades. They also write upload files, which the instructor imports into a
-// learning management system (LMS) such as Canvas.
+// write its grade book, the table of final grades.
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -19,7 +17,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/cli/internal/session"
-	"github.com/raftlab/raftlab/grader/internal/course/lms"
 	"github.com/raftlab/raftlab/grader/internal/course/semester"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/internal/i18n"
@@ -42,9 +39,9 @@ func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl.StringVar(&f.formats, "format", "", c.Tr("write only these `FORMATS`, separated by commas (default: all)",
 		"只写这些格式 `FORMATS`，用逗号分隔（默认全部）"))
 	fl.StringSliceVar(&f.replace, "replace-grades", nil,
-		c.Tr("also replace the grades in the grade book that no upload gave, except those edited there since an upload\n"+
+		c.Tr("also replace the grades in the grade book that no upload gave, except those edited there since an upload, and send all reports again\n"+
 			"replace the grades of these `STUDENTS`, even edited ones (separated by commas, or all)",
-			"同时替换成绩册里不是由上传写入的成绩，但保留上传后在那里改过的成绩\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
+			"同时替换成绩册里不是由上传写入的成绩，但保留上传后在那里改过的成绩，并重新发送所有报告\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
 	fl.StringSliceVar(&f.confirm, "confirm", nil,
 		c.Tr("close the questions in unresolved.txt that have these `IDS`, or all questions about the named students (separated by commas, or all)",
@@ -195,70 +192,6 @@ func (f *bookFlags) replacements() (replace bool, students []string) {
 	return replace, students
 }
 
-// printUploads prints, for each upload file, how importing it would change the grades in the learning management
-// system.
-func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
-	for _, u := range book.Uploads {
-		added, allChanged, allKept, same := u.Counts()
-		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
-			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, session.Printable(u.Assignment),
-			added, allChanged, allKept, same)
-
-		var zeros []string
-		kept := 0
-		changed := 0
-		replaceable := false
-		for _, s := range u.Students {
-			id := displayName(book, s.ID)
-			old := session.Printable(s.Old)
-			switch {
-			case s.IsNew() && s.Nothing && s.New != lms.ExcusedCell:
-				zeros = append(zeros, id)
-			case s.IsChanged():
-				changed++
-				if changed <= maxListed && s.IsResent() {
-					c.Print("  %s: %s is sent again, in case the grade has changed since the export\n",
-						"  %s：重新发送 %s，以防成绩在导出之后变过\n", id, s.New)
-				} else if changed <= maxListed {
-					c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
-				}
-			case s.IsKept():
-				replaceable = replaceable || !s.Final
-				kept++
-				if kept > maxListed {
-					continue
-				}
-				switch {
-				case old == "":
-					c.Print("  %s: %s can't be uploaded, because the grade is locked\n",
-						"  %s：成绩已锁定，无法上传 %s\n", id, s.New)
-				case s.Final:
-					c.Print("  %s: %s stays\n", "  %s：保留 %s\n", id, old)
-				default:
-					c.Print("  %s: %s stays, although the new grade is %s\n",
-						"  %s：保留 %s，但新成绩是 %s\n", id, old, s.New)
-				}
-			}
-		}
-
-		// The loop printed at most maxListed kept grades and maxListed changed grades. printOmitted expects the length
-		// of a single list, so pass it maxListed plus the number of grades omitted from both lists.
-		c.printOmitted(max(kept, maxListed)+max(changed-maxListed, 0), "grades.json")
-		if len(zeros) > 0 {
-			c.Print("  0 points because nothing was submitted: %s\n",
-				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))
-		}
-		if kept > 0 {
-			c.Print("  A student whose grade stays gets no new personal report.\n", "  保留原成绩的学生不会收到新的个人报告。\n")
-		}
-		if replaceable && !replaceGrades {
-			c.Print("To replace these grades, run the command again with --replace-grades.\n",
-				"要替换这些成绩，请再次运行同一条命令并加上 --replace-grades。\n")
-		}
-		fmt.Fprintln(c.Stdout)
-	}
-}
-
 // printUnresolved prints the warnings about grades that may be wrong.
 func (c *Commands) printUnresolved(notes []i18n.Text) {
 	if len(notes) == 0 {
@@ -289,24 +222,10 @@ func (c *Commands) printWaiting(w semester.Waiting) {
 func (c *Commands) printNextSteps(dir string, book *batch.GradeBook) {
 	c.printIfWritten(dir, book, "report.html", "Open %s\n", "请打开 %s\n")
 	c.printIfWritten(dir, book, "unresolved.txt", "Check %s\n", "请检查 %s\n")
-	c.printUploadSteps(dir, book)
+	c.printUploadSteps(dir, "", book)
 	if len(book.Uploads) == 0 {
 		c.printIfWritten(dir, book, "grades.csv", "Grades: %s\n", "成绩：%s\n")
 		c.printIfWritten(dir, book, "students/*/feedback.txt", "Feedback: %s\n", "反馈：%s\n")
-	}
-}
-
-// printUploadSteps names the files in the results folder `dir` that the instructor should upload.
-func (c *Commands) printUploadSteps(dir string, book *batch.GradeBook) {
-	for _, u := range book.Uploads {
-		if slices.ContainsFunc(u.Students, batch.StudentChange.HasRow) {
-			c.printIfWritten(dir, book, u.File, "Upload the grades: %s\n", "上传成绩：%s\n")
-		}
-	}
-	for _, name := range book.Files {
-		if isArchive, _ := path.Match("feedback-*.zip", name); isArchive {
-			c.printIfWritten(dir, book, name, "Upload the feedback: %s\n", "上传反馈：%s\n")
-		}
 	}
 }
 

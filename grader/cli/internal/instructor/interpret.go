@@ -82,7 +82,7 @@ func (c *Commands) printInterpreted(v *batch.Verification) {
 	c.Print("Failing runs that the interpreter confirms: %d of %d.\n",
 		"解释器确认的失败运行：%d 次，共 %d 次。\n", len(runs)-different-undecided, len(runs))
 	for _, r := range runs {
-		name := session.Printable(r.Part + "/" + r.Test)
+		name := session.Printable(r.TestID())
 		switch {
 		case r.Agrees:
 		case r.Status == grader.NotGraded:

@@ -34,7 +34,9 @@ func (e *ColumnError) Message() i18n.Text {
 			"the grade book has no assignment. Publish the assignment in Canvas, remove all filters, and export the grade book again",
 			"成绩册里没有作业。请在 Canvas 里发布作业，取消所有筛选，再重新导出成绩册")
 	case e.Wanted != "":
-		return i18n.Sprintf("the grade book has no assignment %q. It has: %s", "成绩册里没有作业 %q，只有：%s", e.Wanted, list)
+		return i18n.Sprintf(
+			"the grade book has no assignment %q. It has: %s. Export the entire grade book, or set assignment in the course file",
+			"成绩册里没有作业 %q，只有：%s。请导出完整的成绩册，或在课程文件里设置 assignment", e.Wanted, list)
 	}
 	return i18n.Sprintf(
 		`can't tell which assignment gets the grades. The grade book has: %s. Write assignment = "NAME" into the course file. `+
@@ -91,6 +93,32 @@ func (all Assignments) Named(name string) string {
 		all.Mentioning(name))
 }
 
+// Titled returns the header of the assignment that has one of the titles as its name, or "". Case, spaces and punctuation
+// don't matter.
+func (all Assignments) Titled(titles ...string) string {
+	return all.only(func(h string) bool { return hasName(assignmentName(h), titles) })
+}
+
+// Headed is like Titled for a name with a subtitle, such as "Lab 1: Key/Value Server". It returns "" if another
+// assignment mentions the title too.
+func (all Assignments) Headed(titles ...string) string {
+	header := all.Mentioning(titles...)
+	if !hasName(subtitle.ReplaceAllString(assignmentName(header), ""), titles) {
+		return ""
+	}
+	return header
+}
+
+var subtitle = regexp.MustCompile(`(:|\s\p{Pd}|—|\().*`)
+
+func assignmentName(header string) string {
+	return assignmentColumn.ReplaceAllString(fold(header), "$1")
+}
+
+func hasName(name string, titles []string) bool {
+	return slices.ContainsFunc(titles, func(title string) bool { return title != "" && table.Fold(title) == table.Fold(name) })
+}
+
 // Mentioning returns the header for the first of the titles that exactly one header contains, or "".
 func (all Assignments) Mentioning(titles ...string) string {
 	for _, title := range titles {
@@ -111,15 +139,16 @@ func (g *GradeBook) Ungraded() string {
 	people := g.People()
 	return g.Assignments().only(func(h string) bool {
 		col := slices.Index(g.Rows[0], h)
-		return !slices.ContainsFunc(people, func(p Person) bool { return p.cell(col) != "" && !isExcused(p.cell(col)) })
+		return !slices.ContainsFunc(people, func(p Person) bool { return p.cell(col) != "" && !IsExcuse(p.cell(col)) })
 	})
 }
 
 // Excused reports for each of g.People() whether Canvas excuses the student from the assignment with the given header.
 func (g *GradeBook) Excused(header string) (all []bool) {
-	col := slices.Index(g.Rows[0], header)
-	for _, p := range g.People() {
-		all = append(all, isExcused(p.cell(col)))
+	col, people := slices.Index(g.Rows[0], header), g.People()
+	isHidden := !slices.ContainsFunc(people, func(p Person) bool { return p.cell(col) != UnassignedCell })
+	for _, p := range people {
+		all = append(all, IsExcuse(p.cell(col)) && !isHidden)
 	}
 	return all
 }

@@ -34,13 +34,9 @@ func (p Points) ScaledTo(maxPoints float64) float64 {
 // A Grade is the new grade of one student.
 type Grade struct {
 	Points
-	Submitted bool   // false if the student gets zero points for submitting nothing
-	Number    string // the student's user ID, used if the ID in the grade book is damaged
-	Excused   bool   // the student needn't do the assignment, so Points doesn't count
-	// Comment is ignored. Moodle imports every cell of its column of comments, which overwrites a teacher's comment.
-	Comment string
-	// Replace uploads the grade regardless of the student's old grade, even if the upload keeps other old grades.
-	Replace bool
+	Number  string // the student's user ID, used if the ID in the grade book is damaged
+	Excused bool   // the student needn't do the assignment, so Points doesn't count
+	Replace bool   // the grade is uploaded even if the student has one
 }
 
 // An Outcome classifies the effect of an upload on a student's grade.
@@ -58,8 +54,8 @@ type Change struct {
 	Outcome Outcome `json:"outcome"` // "" if the student has no new grade
 	Old     string  `json:"old,omitempty"`
 	New     string  `json:"new"`
-	// Final means that the old grade can't be replaced. That is the case if it is no number, such as EX, if the student was
-	// graded by hand without a submission, or if Moodle locked the grade.
+	// Final means that the old grade can't be replaced. That is the case if it is no number, such as EX, or if Moodle
+	// locked the grade.
 	Final bool `json:"final,omitempty"`
 }
 
@@ -72,10 +68,28 @@ func (c Change) IsChanged() bool { return c.Outcome == Changed }
 // IsKept reports whether the old grade stays, although the new one is different.
 func (c Change) IsKept() bool { return c.Outcome == Kept }
 
-// ExcusedCell is the grade of a student whom Canvas excuses from an assignment.
-const ExcusedCell = "EX"
+// These are the cells of an export from Canvas for a student who needn't do an assignment.
+const (
+	ExcusedCell = "EX"
+	// UnassignedCell means that the assignment is for other students. While anonymous grades aren't posted, everyone has it.
+	UnassignedCell = "N/A"
+)
 
-func isExcused(cell string) bool { return strings.EqualFold(cell, ExcusedCell) }
+// IsExcuse reports whether a cell is one of these two.
+func IsExcuse(cell string) bool {
+	return strings.EqualFold(cell, ExcusedCell) || cell == UnassignedCell
+}
+
+// NormalizeGrade returns "40" for the cell "40.00", and "EX" for "ex". It leaves other text as it is.
+func NormalizeGrade(system System, cell string) string {
+	if n, ok := parsePoints(system == Moodle, cell); ok {
+		return formatNumber(n)
+	}
+	if IsExcuse(cell) {
+		return strings.ToUpper(cell)
+	}
+	return cell
+}
 
 // IsResent reports whether the upload replaces a grade with the one that the export already shows.
 func (c Change) IsResent() bool {
@@ -98,11 +112,11 @@ type Upload struct {
 // Upload returns a file with a row for each grade that is New or Changed, and the change for each student. It has no
 // other rows, because a row that is copied from the export undoes later edits, and in Canvas also grades the student's
 // group. The grades must be in the order of g.People(), and may be nil. They are scaled to the assignment's maximum
-// points in the grade book. Old grades stay unless `replace` is true.
+// points in the grade book. An old grade stays unless Grade.Replace is set.
 //
 // For Canvas, `assignment` selects the column by the assignment's name or number. If no single column fits, the
 // error is a *ColumnError. The columns of other assignments are left out, so that the upload can't reset them.
-func (g *GradeBook) Upload(assignment string, grades []*Grade, replace bool) (*Upload, error) {
+func (g *GradeBook) Upload(assignment string, grades []*Grade) (*Upload, error) {
 	t := g.table()
 	col, err := g.findGradeColumn(t, assignment)
 	if err != nil {
@@ -130,7 +144,7 @@ func (g *GradeBook) Upload(assignment string, grades []*Grade, replace bool) (*U
 		if grades[i] == nil {
 			continue
 		}
-		c := decideChange(t, p.row, col, grades[i], u.Max, replace)
+		c := decideChange(t, p.row, col, grades[i], u.Max)
 		u.Changes[i] = c
 		if !c.HasRow() {
 			continue
@@ -159,15 +173,15 @@ func (g *GradeBook) Upload(assignment string, grades []*Grade, replace bool) (*U
 }
 
 // decideChange scales a grade to maxPoints, and decides whether it replaces the old grade in row.Cells[col].
-func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoints float64, replace bool) Change {
+func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoints float64) Change {
 	x := grade.ScaledTo(maxPoints)
 	c := Change{Old: table.Clean(row.Cells[col]), New: formatNumber(x)}
-	old, isNumber := parsePoints(t, c.Old)
+	old, isNumber := parsePoints(t.Kind == moodleTable, c.Old)
 	locked := slices.Contains([]string{"No", "否"}, t.Get(row, "open")) // Moodle's column "Grade can be changed"
 	scale := math.Pow10(exportedDecimals(t, row))
 	same := isNumber && math.Round(old*scale) == math.Round(x*scale)
 	if grade.Excused {
-		c.New, same = ExcusedCell, isExcused(c.Old)
+		c.New, same = ExcusedCell, IsExcuse(c.Old)
 	}
 	switch {
 	case same && grade.Replace && !locked:
@@ -178,9 +192,9 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 		c.Outcome, c.Final = Kept, true
 	case slices.Contains([]string{"", "-", "nan", "#n/a"}, strings.ToLower(c.Old)):
 		c.Outcome = New
-	case !isNumber || !grade.Submitted: // a letter, or graded by hand without a submission
+	case !isNumber: // such as a letter
 		c.Outcome, c.Final = Kept, true
-	case replace || grade.Replace:
+	case grade.Replace:
 		c.Outcome = Changed
 	default:
 		c.Outcome = Kept
@@ -276,7 +290,7 @@ func (g *GradeBook) readMaxPoints(t *table.Table, col int) (float64, error) {
 	slices.Sort(cells)
 	found := 0.0
 	for i, c := range slices.Compact(cells) {
-		f, ok := parsePoints(t, c)
+		f, ok := parsePoints(t.Kind == moodleTable, c)
 		disagrees := i > 0 && f != found
 		if !ok || disagrees {
 			return 0, i18n.Errorf(
@@ -293,8 +307,8 @@ func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64)
 var threeDecimals = regexp.MustCompile(`^\d+[.,]\d{3}$`)
 
 // parsePoints parses a grade or the maximum points. Moodle uses no thousands separators, so its "100.000" means 100.
-func parsePoints(t *table.Table, cell string) (float64, bool) {
-	if t.Kind == moodleTable && threeDecimals.MatchString(cell) {
+func parsePoints(isMoodle bool, cell string) (float64, bool) {
+	if isMoodle && threeDecimals.MatchString(cell) {
 		cell += "0" // a fourth decimal makes the number unambiguous for table.Number
 	}
 	return table.Number(cell)

@@ -16,8 +16,8 @@ import (
 // A Course lists the files of a course folder. All paths begin with Dir.
 type Course struct {
 	Dir    string
-	Roster string   // "" if the exports from Canvas are the only list of students
-	Tables []string // the other tables directly in Dir, which must be such exports
+	Roster string   // "" if the export from Canvas is the only list of students
+	Tables []string // the other tables directly in Dir, which must be exports from Canvas
 	Labs   []*Lab   // sorted by name
 	// SetAside lists the files and folders that don't count, because the instructor began their names with "_",
 	// the folders of tests that no lab uses, and documents such as a handout.
@@ -75,11 +75,7 @@ func Read(dir, results string) (*Course, error) {
 	}
 	c.SetAside = slices.DeleteFunc(c.SetAside, c.isUsedResource)
 
-	hasTables := func(l *Lab) bool { return len(l.AllTables()) > 0 }
-	switch {
-	case c.Roster == "" && c.Tables == nil && !slices.ContainsFunc(c.Labs, hasTables):
-		return nil, ErrNoRoster(dir)
-	case c.Labs == nil:
+	if c.Labs == nil {
 		return nil, i18n.Errorf("%s has no lab. Add a folder with a course file, such as %s",
 			"%s 里没有实验。请添加含有课程文件的文件夹，例如 %s", Name(dir), filepath.Join(dir, "lab3", CourseFile))
 	}
@@ -90,8 +86,8 @@ func Read(dir, results string) (*Course, error) {
 func ErrNoRoster(dir string) error {
 	return i18n.Errorf(
 		"%s contains %s, so it is a course, but it has no roster.csv. Add one with a row for each student, "+
-			"or the export of Canvas's grade book. If it is a folder of submissions, remove %[2]s from it",
-		"%s 里有 %s，所以它是一门课程，但缺少 roster.csv。请添加这个文件，每名学生一行，或添加从 Canvas 导出的成绩册。"+
+			"or pass the export of Canvas's grade book after the course. If it is a folder of submissions, remove %[2]s from it",
+		"%s 里有 %s，所以它是一门课程，但缺少 roster.csv。请添加这个文件，每名学生一行，或在课程之后给出从 Canvas 导出的成绩册。"+
 			"如果它是存放提交的文件夹，请把 %[2]s 移走",
 		Name(dir), SettingsFile)
 }
@@ -162,8 +158,8 @@ func (c *Course) add(e entry) error {
 
 // ErrStrayInCourse returns the error for a file that has no place at the top of a course.
 func ErrStrayInCourse(path string) error {
-	return errStray(path, i18n.Sprintf("a course contains only %s, roster.csv, exports from Canvas and a folder for each lab",
-		"课程文件夹里只能有 %s、roster.csv、从 Canvas 导出的成绩册和各实验的文件夹", SettingsFile))
+	return errStray(path, i18n.Sprintf("a course contains only %s, roster.csv, the files that grade adds, and a folder for each lab",
+		"课程文件夹里只能有 %s、roster.csv、grade 写入的文件和各实验的文件夹", SettingsFile))
 }
 
 func (c *Course) readLab(dir entry) (*Lab, error) {
@@ -245,4 +241,11 @@ func errStray(path string, rule i18n.Text) error {
 
 func errUnreadable(path string, err error) error {
 	return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", path, intake.Cause(err))
+}
+
+// ErrNoExport returns the error for an argument after a course that is not an export from Canvas.
+func ErrNoExport(path, course string) error {
+	return i18n.Errorf(
+		"the grades of the course %s follow from its files, so the command takes only an export from Canvas. Move %s into a lab's folder there, and don't pass it",
+		"课程 %s 的成绩由其中的文件决定，所以除了从 Canvas 导出的成绩册，不接受别的文件。请把 %s 移到该课程某个实验的文件夹里，并且不要在命令里给出它", Name(course), path)
 }

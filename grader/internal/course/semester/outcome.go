@@ -14,11 +14,15 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/spreadsheet"
 	"github.com/raftlab/raftlab/grader/internal/export"
 	"github.com/raftlab/raftlab/internal/i18n"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // A Request holds the arguments for grading a course that batch.Options lacks.
 type Request struct {
-	Dir     string // the course folder
+	Dir string // the course folder
+	// Exports has the tables among the command's arguments. More than one is an error, and so is any table other than an
+	// export from Canvas.
+	Exports []string
 	Formats []export.Format
 	Now     time.Time // decides which tests are still hidden from students, and affects no grade
 	// GoRelease is the release that compiles new submissions. If it is "", that of this machine is looked up.
@@ -65,10 +69,12 @@ type LabOutcome struct {
 	Changes   []Change    `json:"changes,omitempty"`
 	Questions []i18n.Text `json:"unresolved,omitempty"`
 	Ungraded  []string    `json:"ungraded,omitempty"` // the students who have no grade yet, through no fault of theirs
-	// SameUploads means that the upload files have no rows, because each grade equals the export's or is in Kept.
+	// SameUploads means that upload files were written without rows, because each grade equals the export's or is in Kept.
 	SameUploads bool        `json:"sameUploads,omitempty"`
 	Kept        []KeptGrade `json:"kept,omitempty"`
 	Waiting     Waiting     `json:"waiting,omitzero"`
+	// NeedsExport means that the lab has no upload for Canvas, because the command was given no recent export.
+	NeedsExport bool `json:"needsExport,omitempty"`
 	// NoNews means that the last run into the same results folder has already shown the lab's grades, notes and rows.
 	NoNews bool `json:"-"`
 	// LargeFiles can't be pushed. They change no grade, so they are no open question.
@@ -97,7 +103,8 @@ type Change struct {
 // A Student is a row of the semester's table.
 type Student struct {
 	lms.Identity
-	// Grades has the final points by the lab's name. It lacks the labs in which the student has no grade.
+	// Grades has the final points by the lab's name, or those of an edit in the LMS. It lacks the labs in which the student
+	// has no grade.
 	Grades   map[string]float64 `json:"grades"`
 	Excused  []string           `json:"excused,omitempty"`      // the labs that the student needn't do
 	FreeDays *int               `json:"freeDaysLeft,omitempty"` // nil if the course grants no free late days
@@ -181,7 +188,7 @@ func (o *Outcome) QuestionsText() []byte {
 	if w := o.Waiting(); w.Students != nil {
 		fmt.Fprintln(&b, w.Text().In(o.Lang))
 	}
-	return b.Bytes()
+	return []byte(wording.Sanitize(b.String())) // the questions quote names of files, and cells
 }
 
 // NotCompared explains why a lab has no list of changed grades.

@@ -21,9 +21,9 @@ func (c *Course) Scope(value string) (lab, student string) {
 }
 
 // ScopedNames returns a value of --confirm for some students of a lab, as it is typed into a shell. Without students, it
-// stands for the whole lab. It has a placeholder instead of a long list.
+// stands for the whole lab.
 func ScopedNames(lab string, students []string) string {
-	if len(students) > 10 || slices.ContainsFunc(students, IsSplitByFlags) {
+	if slices.ContainsFunc(students, IsSplitByFlags) {
 		students = []string{"STUDENT"}
 	}
 	value := lab

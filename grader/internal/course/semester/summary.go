@@ -55,12 +55,12 @@ func (o *Outcome) writeQuestions(p *page) {
 	}
 }
 
-// writeKept lists where the upload files differ from the table of all grades.
+// writeKept lists where the LMS differs from the calculated grades.
 func (o *Outcome) writeKept(p *page) {
 	var items []string
 	for _, lab := range o.Labs {
 		for _, k := range lab.Kept {
-			item := i18n.Sprintf("%s, %s: the export has %s, and the new grade is %s", "%s，%s：导出的成绩册里是 %s，新成绩是 %s",
+			item := i18n.Sprintf("%s, %s: the export has %s, and the calculated grade is %s", "%s，%s：导出的成绩册里是 %s，计算出的成绩是 %s",
 				lab.Name, k.Student, k.Old, k.New)
 			items = append(items, item.In(o.Lang))
 		}
@@ -71,9 +71,9 @@ func (o *Outcome) writeKept(p *page) {
 	p.heading(i18n.Sprintf("Grades that the uploads leave out: %d", "上传文件不含的成绩：%d 个", len(items)))
 	p.list(items, "grade batch --json")
 	p.paragraph(i18n.New(
-		"The table below has the new grades. "+
-			"To replace a grade that no upload gave, add --replace-grades=LAB/STUDENT.",
-		"下面的表格里是新成绩。要替换不是由上传写入的成绩，请加上 --replace-grades=LAB/STUDENT。"))
+		"The table below counts the export's grade, unless an open question asks where it comes from. "+
+			"To use a calculated grade instead, add --replace-grades=LAB/STUDENT.",
+		"下面的表格采用成绩册里的成绩，除非有待解决的问题在询问它的来源。要改用计算出的成绩，请加上 --replace-grades=LAB/STUDENT。"))
 }
 
 func (o *Outcome) writeChanges(p *page) {
