@@ -32,6 +32,7 @@ type labPlay struct {
 	edits      map[*lmsUser]string // the grades that a teacher has typed
 	comments   map[*lmsUser]string // the comments that a teacher has written
 	automatic  map[*lmsUser]bool   // Canvas has given a 0 for missing work
+	hadZero    map[*lmsUser]bool   // an appeal has given 0 points
 	best       map[*lmsUser]float64
 
 	// The instructor's mistakes, which last until a round corrects them.
@@ -62,8 +63,8 @@ func (p *labPlay) playChanges() {
 	}
 }
 
-// uploadAndCheck uploads the lab's files, and checks the LMS. hasFetched tells whether this round has a new export.
-func (p *labPlay) uploadAndCheck(hasFetched bool) {
+// uploadAndCheck uploads the lab's files after a tidy command, and checks the LMS.
+func (p *labPlay) uploadAndCheck() {
 	data, _ := os.ReadFile(filepath.Join(p.results(), "unresolved.txt")) // it is missing if no question is open
 	questions := string(data)
 	p.Logf("questions in %s:\n%s", p.name(), questions)
@@ -72,7 +73,7 @@ func (p *labPlay) uploadAndCheck(hasFetched bool) {
 	var raced []*lmsUser
 	u := p.anyUser()
 	isPending := func(x *lmsUser) bool { return !sameGrade(x.grade, p.rightGrade(x)) || x.ungraded }
-	if hasFetched && p.ordinary && !isPending(u) && !p.isExcused(u) {
+	if p.ordinary && !isPending(u) && !p.isExcused(u) {
 		p.edit(u, "41")
 		raced = p.groupOf(u)
 	}
@@ -89,12 +90,15 @@ func (p *labPlay) uploadAndCheck(hasFetched bool) {
 	}
 	for _, u := range p.users {
 		newReports := u.reports[len(before[u].reports):]
-		p.checkWithoutExcuse(u, newReports)
+		if !isNamed(u) && !slices.Contains(raced, u) {
+			p.checkTotal(u, ids[u])
+		}
 		if !isNamed(u) || u.grade != before[u].grade {
 			p.checkGrade(u)
 		}
 		// A group shares its report, so a question about any member covers it.
-		if (!slices.ContainsFunc(p.groupOf(u), isNamed) || len(newReports) > 0) && !slices.Contains(raced, u) {
+		isDue := !slices.ContainsFunc(p.groupOf(u), isNamed) && !p.skippedUpload
+		if (isDue || len(newReports) > 0) && !slices.Contains(raced, u) {
 			p.checkReport(u, len(newReports) > 0)
 		}
 		if expectsNoQuestion && isNamed(u) && !p.mayAsk[u.id] {
@@ -108,7 +112,6 @@ func (p *labPlay) uploadAndCheck(hasFetched bool) {
 
 func (p *labPlay) correctMistakes() {
 	p.Log("the tables are corrected")
-	p.mustFetch = p.mustFetch || p.untimed != nil
 	p.wrongHeader, p.misspelled, p.untimed = false, nil, nil
 }
 
@@ -149,7 +152,6 @@ func (p *labPlay) submit(u *lmsUser) {
 	for _, mate := range p.groupOf(u) {
 		mate.work, mate.reopened = w, false
 	}
-	p.mustFetch = true
 	p.Logf("%s submits %s at %v", u.name(), w.code, w.at)
 }
 
@@ -161,16 +163,16 @@ func (p *labPlay) change() {
 		p.submit(u)
 	case 2, 3:
 		p.appeals[u] = []int{0, 60, 76}[p.random.IntN(3)]
+		if p.edits[u] == "0" {
+			p.appeals[u] = 60 // a grade that equals ours when an export first shows it counts as uploaded
+		}
+		p.hadZero[u] = p.hadZero[u] || p.appeals[u] == 0
 		p.Logf("%s gets %d points", u.name(), p.appeals[u])
 	case 4, 5:
 		clear(p.appeals)
 		p.Log("the appeals are withdrawn")
 	case 6:
-		if p.system == "canvas" && p.random.IntN(2) == 0 {
-			p.edit(u, "EX")
-		} else if !u.ungraded {
-			p.edit(u, "41")
-		}
+		p.editAny(u)
 	case 7:
 		if m, ok := p.lms.(*moodleModel); ok {
 			u.comment, u.modified = `See <a href="notes">my notes</a>`, m.now
@@ -201,9 +203,6 @@ func (p *labPlay) extend(u *lmsUser) {
 	}
 	p.extensions[u] = max(p.extensions[u], []int{3, 30}[p.random.IntN(2)])
 	p.Logf("%s gets %d more days", u.name(), p.extensions[u])
-	if u.work == nil && p.round > p.number {
-		p.mayAsk[u.id] = true // the LMS may have our 0
-	}
 	switch p.random.IntN(6) {
 	case 0:
 		p.wrongHeader = true
@@ -231,15 +230,29 @@ func (p *labPlay) writeExtensions() string {
 	return p.write(p.name()+"/extensions.csv", csvOf(rows))
 }
 
-// edit types a grade into the LMS that no upload has.
+// editAny lets a teacher excuse a student, raise a grade, or give a 0 for copying.
+func (p *labPlay) editAny(u *lmsUser) {
+	// Nothing can tell a 0 for copying from the 0 of our last upload.
+	hadZero := slices.ContainsFunc(p.groupOf(u), func(mate *lmsUser) bool { return p.hadZero[mate] })
+	switch kind := p.random.IntN(3); {
+	case kind == 0 && p.system == "canvas":
+		p.edit(u, "EX")
+	case u.ungraded:
+	case kind == 1 && !hadZero && p.system == "canvas":
+		p.edit(u, "0")
+	default:
+		p.edit(u, "41")
+	}
+}
+
+// edit types a grade into the LMS. If the calculated grade changes afterwards, that is a question.
 func (p *labPlay) edit(u *lmsUser, grade string) {
 	p.lms.setGrade(u, grade)
 	for _, mate := range p.groupOf(u) {
 		if mate.grade == grade {
-			p.edits[mate] = grade
+			p.edits[mate], p.mayAsk[mate.id] = grade, true
 		}
 	}
-	p.mustFetch = true
 	p.Logf("%s gets %s by hand", u.name(), grade)
 }
 
@@ -282,7 +295,7 @@ func (p *labPlay) writeSettings() {
 		} else if points, ok := p.appeals[u]; ok {
 			settings += fmt.Sprintf("students.%q = {points = %d, reason = 'appeal'}\n", u.name(), points)
 		}
-		// A mistake in the extensions lowers a grade for a while, or leaves a wrong 0.
+		// A mistake in the extensions lowers a grade for a while.
 		if p.points(u) < p.best[u] || (p.extensions[u] > 0 && (p.wrongHeader || u == p.misspelled)) {
 			p.mayAsk[u.id] = true
 		}
@@ -314,19 +327,39 @@ func (p *labPlay) studentIDs() map[*lmsUser]string {
 	return ids
 }
 
-// upload imports the grades, and then the feedback.
+// upload imports the grades and then the feedback, if the last command has asked for that. It checks what no question can
+// excuse.
 func (p *labPlay) upload() {
-	results := p.results()
-	if data, err := os.ReadFile(filepath.Join(results, "grades-"+p.system+".csv")); err == nil {
-		p.Logf("upload:\n%.1000s", data)
-		rows, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
-		if err != nil {
-			p.Fatal(err)
-		}
-		p.lms.importGrades(rows)
+	before := make(map[*lmsUser]lmsUser)
+	for _, u := range p.users {
+		before[u] = *u
 	}
-	if data, err := os.ReadFile(filepath.Join(results, "feedback-"+p.system+".zip")); err == nil {
+	files := p.uploads[p.name()]
+	if files == nil {
+		return
+	}
+	if p.system == "canvas" && !p.passesPreview(files[0]) {
+		p.skippedUpload = true
+		return
+	}
+
+	p.Logf("upload:\n%.1000s", files[0].CSV)
+	data, err := os.ReadFile(filepath.Join(p.results(), files[0].File))
+	rows, parseErr := csv.NewReader(bytes.NewReader(data)).ReadAll()
+	if err := cmp.Or(err, parseErr); err != nil {
+		p.Fatal(err)
+	}
+	p.lms.importGrades(rows)
+	if data, err := os.ReadFile(filepath.Join(p.results(), "feedback-"+p.system+".zip")); err == nil {
 		p.lms.importFeedback(unzipped(p.T, data))
+	}
+
+	for _, u := range p.users {
+		p.checkWithoutExcuse(u, u.reports[len(before[u].reports):])
+		isZero := sameGrade(u.grade, "0") && !sameGrade(before[u].grade, "0")
+		if isZero && !slices.ContainsFunc(p.groupOf(u), func(mate *lmsUser) bool { return p.hadZero[mate] }) {
+			p.Errorf("zero: %s gets a 0 in %s that nobody has asked for", u.name(), p.name())
+		}
 	}
 }
 
@@ -384,9 +417,9 @@ func (p *labPlay) rightGrade(u *lmsUser) string {
 	} else if p.excuses[u] {
 		return p.edits[u]
 	}
-	if _, hasAppeal := p.appeals[u]; u.work == nil && !hasAppeal && p.now.Before(p.lastFreeMoment(u)) {
-		if p.automatic[u] && u.grade == "0" {
-			return "0" // Canvas's policy has decided that
+	if _, hasAppeal := p.appeals[u]; u.work == nil && !hasAppeal {
+		if u.grade == "0" && (p.automatic[u] || p.hadZero[u]) {
+			return "0" // from Canvas's policy, or from a withdrawn appeal
 		}
 		return p.edits[u]
 	}
@@ -396,6 +429,19 @@ func (p *labPlay) rightGrade(u *lmsUser) string {
 func (p *labPlay) checkGrade(u *lmsUser) {
 	if !sameGrade(u.grade, p.rightGrade(u)) {
 		p.Errorf("grade: %s has %q in %s, expected %s", u.name(), u.grade, p.name(), p.rightGrade(u))
+	}
+}
+
+// checkTotal checks that a course counts an edited grade.
+func (p *labPlay) checkTotal(u *lmsUser, id string) {
+	edit, err := strconv.ParseFloat(p.edits[u], 64)
+	if p.outcome == nil || err != nil || p.excuses[u] || u.grade != p.edits[u] || u.reopened {
+		return
+	}
+	for _, s := range p.outcome.Students {
+		if got := s.Grades[p.name()]; s.ID == id && got != edit*100/lmsMax {
+			p.Errorf("total: the course counts %g for %s in %s, expected the teacher's %g of %d", got, u.name(), p.name(), edit, lmsMax)
+		}
 	}
 }
 

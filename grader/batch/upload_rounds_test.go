@@ -19,12 +19,13 @@ import (
 
 var uploadSeeds = flag.Int("uploads", 60, "play the rounds of uploads with this many seeds; with -short, a fifth of them")
 
-// TestUploadRounds checks what the LMS has after each upload of an instructor who passes no flag. An upload undoes no
-// edit, and delivers no wrong grade. Every grade and report is right, was edited by hand, or belongs to a student whom
-// unresolved.txt names. In an ordinary class, which has no groups and no unusual settings, that file names nobody
-// without a cause.
+// TestUploadRounds checks what the LMS has after each upload of an instructor who does only what the output says. An
+// upload undoes no edit, and gives no 0 to a student with work. After a tidy command, every grade and report is right, was
+// edited by hand, or belongs to a student whom unresolved.txt names. In an ordinary class, which has no groups and no
+// unusual settings, that file names nobody without a cause.
 //
-// A course has several labs, which begin in different rounds. They share the free late days, and Canvas's export.
+// A course has several labs, which begin in different rounds. They share the free late days, and Canvas's export. With
+// Canvas, untidy commands come between the tidy ones (upload_rounds_canvas_test.go).
 func TestUploadRounds(t *testing.T) {
 	seeds := *uploadSeeds
 	if testing.Short() {
@@ -41,18 +42,6 @@ func TestUploadRounds(t *testing.T) {
 	}
 }
 
-// An exportPlace is where an instructor saves the exports from Canvas. Some guide has suggested each of them.
-type exportPlace int
-
-const (
-	inNewestLab  exportPlace = iota // over the lab's earlier export
-	asRoster                        // unless the roster has the teams
-	inCourse                        // over the earlier export
-	underOwnName                    // in the course, next to the earlier exports
-	inDownload                      // of the newest lab
-	anywhere                        // in another place each time
-)
-
 // An uploadPlay is a class, its LMS, and an instructor who follows the guide, and confirms no question.
 type uploadPlay struct {
 	t      *testing.T
@@ -65,14 +54,23 @@ type uploadPlay struct {
 	hasGroups bool
 	lacksTeam bool // the roster omits the team of a group's member
 	ordinary  bool
-	place     exportPlace
-	exports   []string // the contents of the exports from Canvas so far
+	isUntidy  bool
 	zone      string   // the course's time zone
 	inputs    []string // the newest files, for a batch without a course
 	round     int
-	mustFetch bool // the LMS has changed in a way that calls for new files
 	now       time.Time
 	freeDays  int
+
+	downloads string // the folder with the exports from Canvas
+	exports   []*savedExport
+	savedAt   time.Time // of the last export
+	// shownEdits has the edits that an export has shown to a command.
+	shownEdits    map[*lmsUser]string
+	skippedUpload bool // a report may count as delivered, although it isn't
+
+	// These fields have the results of the last command.
+	uploads map[string][]*Upload // those that it asks for, by lab
+	outcome *semester.Outcome    // nil without a course
 
 	// mayAsk has the user IDs of the students who have given cause for a question, such as a lowered grade.
 	mayAsk map[int]bool
@@ -83,18 +81,20 @@ func newUploadPlay(t *testing.T, seed uint64) *uploadPlay {
 	p := &uploadPlay{
 		t: t, random: r, dir: t.TempDir(), isCourse: r.IntN(3) > 0, hasGroups: r.IntN(3) == 0, zone: "America/New_York",
 		system: []string{"canvas", "canvas", "moodle"}[seed%3], mayAsk: make(map[int]bool),
-		now: time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC),
+		now:       time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC),
+		downloads: t.TempDir(), savedAt: time.Now().Add(-10 * time.Minute), shownEdits: make(map[*lmsUser]string),
 	}
+	p.isUntidy = p.system == "canvas" && r.IntN(4) > 0
 	p.ordinary = !p.hasGroups
 	labs := 1
 	if p.isCourse {
-		labs, p.place = 2+r.IntN(2), exportPlace(r.IntN(int(anywhere)+1))
+		labs = 2 + r.IntN(2)
 	}
 	// After an excused lab, teammates would have different free days, and the model has only one grade for a team.
 	if !p.isCourse || !p.hasGroups {
 		p.freeDays = []int{0, 3}[r.IntN(2)]
 	}
-	t.Logf("course: %v, groups: %v, free days: %d, place: %d", p.isCourse, p.hasGroups, p.freeDays, p.place)
+	t.Logf("course: %v, groups: %v, free days: %d", p.isCourse, p.hasGroups, p.freeDays)
 	for range labs {
 		p.addLab()
 	}
@@ -111,7 +111,7 @@ func (p *uploadPlay) addLab() {
 		lmsClass: &lmsClass{T: p.t}, uploadPlay: p, number: len(p.labs) + 1,
 		appeals: make(map[*lmsUser]int), edits: make(map[*lmsUser]string), comments: make(map[*lmsUser]string),
 		best: make(map[*lmsUser]float64), extensions: make(map[*lmsUser]int), automatic: make(map[*lmsUser]bool),
-		excuses: make(map[*lmsUser]bool),
+		excuses: make(map[*lmsUser]bool), hadZero: make(map[*lmsUser]bool),
 	}
 	lab.due = time.Date(2026, 10, 1+2*len(p.labs), 23, 59, 0, 0, p.location(p.zone))
 	if p.labs != nil {
@@ -176,8 +176,8 @@ func (p *uploadPlay) writeRoster() {
 			}
 		}
 	}
-	if p.system == "canvas" && !p.hasGroups && (p.place == asRoster || p.random.IntN(2) == 0) {
-		rows = p.canvasExport()
+	if p.system == "canvas" && !p.hasGroups && p.random.IntN(2) == 0 {
+		return // the export lists the students
 	}
 	p.t.Logf("roster: %q", rows)
 	p.write("roster.csv", csvOf(rows))
@@ -192,14 +192,32 @@ func (p *uploadPlay) playRound() {
 		lab.playChanges()
 	}
 	p.advanceClock()
-	// Moodle needs a new worksheet for each upload. For Canvas, an appeal alone needs no new export.
-	fetches := p.mustFetch || p.system == "moodle" || p.random.IntN(2) == 0
-	if fetches {
-		p.fetchAll()
+	for range 2 {
+		if !p.isUntidy {
+			break
+		}
+		// A new lab needs its first download. Later ones may be stale.
+		for _, lab := range p.startedLabs() {
+			if lab.number == p.round || p.random.IntN(2) == 0 {
+				lab.fetch()
+			}
+		}
+		p.playUntidyCommand()
+		if lab := p.labs[0]; p.random.IntN(3) == 0 {
+			lab.editAny(lab.anyUser())
+		}
 	}
-	p.grade()
+
 	for _, lab := range p.startedLabs() {
-		lab.uploadAndCheck(fetches)
+		lab.fetch()
+	}
+	var export *savedExport
+	if p.system == "canvas" {
+		export = p.saveExport()
+	}
+	p.grade(export)
+	for _, lab := range p.startedLabs() {
+		lab.uploadAndCheck()
 	}
 }
 
@@ -214,67 +232,53 @@ func (p *uploadPlay) advanceClock() {
 	p.t.Log("it is ", p.now)
 }
 
-// fetchAll saves a new download for each lab. It saves the export from Canvas only once.
-func (p *uploadPlay) fetchAll() {
-	p.mustFetch = false
+func (p *uploadPlay) uploadAll() {
 	for _, lab := range p.startedLabs() {
-		lab.fetch()
+		lab.upload()
 	}
-	if p.system != "canvas" {
-		return
-	}
-
-	place := p.place
-	if place == anywhere {
-		place = exportPlace(p.random.IntN(int(anywhere)))
-	}
-	newest := p.startedLabs()[len(p.startedLabs())-1].name()
-	name := newest + "/book.csv"
-	switch {
-	case place == asRoster && !p.hasGroups:
-		name = "roster.csv"
-	case place == inCourse:
-		name = "gradebook.csv"
-	case place == underOwnName:
-		name = p.now.Format("2006-01-02T1504") + "_Grades-CS_101.csv"
-	case place == inDownload:
-		name = fmt.Sprintf("%s/week%d/book.csv", newest, p.round)
-	}
-	export := csvOf(p.canvasExport())
-	p.t.Logf("new export in %s:\n%s", name, export)
-	p.inputs = append(p.inputs, p.write(name, export))
-
-	// If the grades have returned to an earlier state, the export looks like a copy of an outdated one.
-	if i := slices.Index(p.exports, string(export)); i >= 0 && p.exports[len(p.exports)-1] != string(export) {
-		p.ordinary = false
-	}
-	p.exports = append(p.exports, string(export))
 }
 
-// canvasExport has a column for each lab, even if it hasn't begun.
-func (p *uploadPlay) canvasExport() [][]string {
-	rows := p.labs[0].lms.export()
-	for _, lab := range p.labs[1:] {
-		for i, row := range lab.lms.export() {
-			rows[i] = slices.Insert(rows[i], len(rows[i])-1, row[len(row)-2]) // the last column is the total
-		}
+// grade runs a batch, which is given an export from Canvas unless that is nil.
+func (p *uploadPlay) grade(export *savedExport) {
+	if err := p.tryToGrade(export); err != nil {
+		p.t.Fatal("error: ", err)
 	}
-	return rows
 }
 
-// grade runs a batch.
-func (p *uploadPlay) grade() {
+func (p *uploadPlay) tryToGrade(export *savedExport) (err error) {
 	for _, lab := range p.startedLabs() {
 		lab.writeSettings()
 	}
-	var err error
+	var exports []string
+	if export != nil {
+		exports = []string{export.path}
+	}
+
+	p.uploads = make(map[string][]*Upload)
 	if p.isCourse {
-		_, err = gradeCourse(p.dir, filepath.Join(p.dir, "results"), func(_ *Options, r *semester.Request) { r.Now = p.now })
+		o := Options{Store: ReadStore(filepath.Join(p.dir, "results")), Executor: markExecutor{}}
+		r := &semester.Request{Dir: p.dir, Exports: exports, Now: p.now}
+		p.outcome, err = RunSemester(p.t.Context(), o, r, func(lab string, b *GradeBook, _ *Summary) { p.uploads[lab] = b.Uploads })
+		for i := 0; err == nil && i < len(p.outcome.Labs); i++ {
+			if lab := p.outcome.Labs[i]; lab.NoNews {
+				delete(p.uploads, lab.Name) // the output says that nothing has changed
+			}
+		}
 	} else {
-		_, err = runCommand(p.labs[0].results(), append(p.inputs, "--on="+p.now.Format(time.DateOnly))...)
+		var b *GradeBook
+		b, err = runCommand(p.labs[0].results(), slices.Concat(p.inputs, exports, []string{"--on=" + p.now.Format(time.DateOnly)})...)
+		if err == nil {
+			p.uploads[p.labs[0].name()], p.inputs = b.Uploads, nil
+		}
 	}
-	if err != nil {
-		p.t.Fatal("error: ", err)
+
+	if err == nil && export != nil {
+		for u, grade := range export.edits {
+			// An older edit doesn't displace a newer one.
+			if u.grade == grade {
+				p.shownEdits[u] = grade
+			}
+		}
 	}
-	p.inputs = nil
+	return err
 }
