@@ -79,7 +79,7 @@ func TestExceptionsInGuide(t *testing.T) {
 		if x.Name == "figure8" {
 			t.Error("a dropped test counts")
 		}
-		if x.Points > 0 && x.Part+"/"+x.Name == "agreement/backup" {
+		if x.Points > 0 && x.ID() == "agreement/backup" {
 			full++
 		}
 	}

@@ -89,8 +89,8 @@ func TestRemove(t *testing.T) {
 	}
 }
 
-// A student submits again, and the instructor passes no new export of the Canvas grade book. The upload file reuses
-// the earlier export, and changes only that student's grade.
+// A student submits again, and the instructor passes no new export of the Canvas grade book. The earlier export still
+// supplies the students and the excuses, but gives no upload.
 func TestGradeBookOfEarlierBatch(t *testing.T) {
 	dir := t.TempDir()
 	out := t.TempDir()
@@ -105,18 +105,15 @@ func TestGradeBookOfEarlierBatch(t *testing.T) {
 	got := gradeClass(t, &Course{}, out, again)
 	want := `lichen: Li, Chen, excused
 smithbob: Smith, Bob, graded, 100 points
-note: There is no new export of the grade book of Canvas, so the upload can overwrite grades that were entered there since an earlier batch. If there are any, export the grade book again
 note: Canvas gives 50 points for this assignment, so the grades are scaled from 100 points
-
-grades-canvas.csv, Raft lab (77)
-lichen: unchanged, "EX" -> "EX"
-smithbob: new, "" -> "50"
-Student,ID,Section,Raft lab (77)
-Points Possible,,,50
-"Smith, Bob",813,A,50
 `
 	if got != want {
 		t.Errorf("got:\n%s\nexpected:\n%s", got, want)
+	}
+	for _, name := range []string{"grades-canvas.csv", "feedback-canvas.zip"} {
+		if _, err := os.Stat(filepath.Join(out, name)); err == nil {
+			t.Errorf("the earlier %s is still there", name)
+		}
 	}
 }
 
@@ -149,7 +146,7 @@ func TestGroupSubmitsAgain(t *testing.T) {
 				t.Errorf("%s: want no student with nothing to grade:\n%s", step, got)
 			}
 			const rows = "\"Lovelace, Ada\",812,A,50\n\"Li, Chen\",814,A,50\n\"Smith, Bob\",813,A,48.14\n"
-			if !strings.Contains(got, rows) {
+			if slices.Contains(args, book) && !strings.Contains(got, rows) {
 				t.Errorf("%s: want the rows\n%sin:\n%s", step, rows, got)
 			}
 		}

@@ -39,7 +39,7 @@ func TestPartsThatAYearLacks(t *testing.T) {
 			}
 		}
 
-		b.newReview(nil).checkYear()
+		b.newReview().checkYear()
 		if len(b.Unresolved) != c.notes {
 			t.Errorf("%+v: got the notes %v, want %d", c.spec, b.Unresolved, c.notes)
 		}

@@ -12,7 +12,7 @@ func withRace(lab *grader.Lab, test string) *grader.Result {
 	res := resultFailing(lab)
 	for _, p := range res.Parts {
 		for i, t := range p.Tests {
-			if t.Part+"/"+t.Name == test {
+			if t.ID() == test {
 				p.Tests[i].Races = []grader.Race{{Variable: "rf.role", Test: test, Seed: 1}}
 			}
 		}

@@ -90,7 +90,7 @@ func TestAClassWithMixedRulesGetsAWarning(t *testing.T) {
 	for _, a := range []*Grade{stored, late, regraded} {
 		for _, b := range []*Grade{stored, late, regraded} {
 			book := &GradeBook{Students: []*Grade{a, b}, folder: &folder{Roster: new(roster.Roster), course: new(Course)}}
-			r := book.newReview(nil)
+			r := book.newReview()
 			r.checkRules()
 			if warns := len(r.Unresolved) > 0; warns != (a != b) {
 				t.Errorf("the same rules: %v, but the warnings are %q", a == b, r.Unresolved)

@@ -96,9 +96,9 @@ func TestForms(t *testing.T) {
 		}
 		grades := make([]*lms.Grade, len(g.People()))
 		for i := range grades {
-			grades[i] = &lms.Grade{Points: lms.Points{Points: 90 - float64(i), Max: 100}, Submitted: true}
+			grades[i] = &lms.Grade{Points: lms.Points{Points: 90 - float64(i), Max: 100}}
 		}
-		u, err := g.Upload("raft", grades, false)
+		u, err := g.Upload("raft", grades)
 		if err != nil {
 			return nil, err
 		}

@@ -282,7 +282,7 @@ func TestMoodleDefaultGroup(t *testing.T) {
 	for name, m := range map[string]*mockMoodle{"folders": {}, "files": {flat: true}, "copies": {copies: true}} {
 		t.Run(name, func(t *testing.T) {
 			m.groups, m.users = true, users
-			m.expect(t, dueFirstOctober, "Ana=100 Ben=80 Cyd=80 Dev=100 Eva=0", "lines 3-4: these students are in Moodle's default group")
+			m.expect(t, dueFirstOctober, "Ana=100 Ben=80 Cyd=80 Dev=100", "gives them no grade: Eva", "lines 3-4: these students are in Moodle's default group")
 		})
 	}
 }

@@ -57,7 +57,7 @@ func (talkativeExecutor) Grade(
 			for _, t := range p.Tests {
 				if f := t.Failure; f != nil {
 					f.Seed, f.Replay = r.Spec.Seed, fmt.Sprint("grade --seed ", r.Spec.Seed)
-					f.Message = i18n.Verbatim("the failure of " + t.Part + "/" + t.Name)
+					f.Message = i18n.Verbatim("the failure of " + t.ID())
 				}
 			}
 		}

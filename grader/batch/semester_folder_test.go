@@ -31,10 +31,17 @@ import (
 	"github.com/raftlab/raftlab/internal/sim"
 )
 
-// gradeCourse imitates "grade batch COURSE --out OUT". The callbacks may change the options and the request.
+// downloadedExport is the name, relative to a test's course, of the export from Canvas that each run is given.
+const downloadedExport = "../export.csv"
+
+// gradeCourse imitates "grade batch COURSE --out OUT", with downloadedExport if that exists. The callbacks may change the
+// options and the request.
 func gradeCourse(dir, out string, adjust ...func(*Options, *semester.Request)) (*semester.Outcome, error) {
 	o := Options{Store: ReadStore(out), Executor: markExecutor{}}
 	r := &semester.Request{Dir: dir}
+	if _, err := os.Stat(filepath.Join(dir, downloadedExport)); err == nil {
+		r.Exports = []string{filepath.Join(dir, downloadedExport)}
+	}
 	for _, f := range adjust {
 		f(&o, r)
 	}
@@ -225,7 +232,29 @@ func (c *modelCourse) write(t *testing.T, dir string) {
 			files[lab.name+"/"+name] = text
 		}
 	}
+	// An export that is saved again counts as a new one.
+	if old, _ := os.ReadFile(filepath.Join(dir, downloadedExport)); c.export() != string(old) {
+		files[downloadedExport] = c.export()
+	}
 	writeFiles(t, dir, files)
+}
+
+// export returns the export from Canvas, or "" if no lab uses Canvas.
+func (c *modelCourse) export() string {
+	var header, points, grades string
+	for _, lab := range c.labs {
+		if lab.canvas {
+			header, points, grades = header+fmt.Sprintf(",%s (%d)", lab.name, lab.month), points+",100", grades+","+lab.exported
+		}
+	}
+	if header == "" {
+		return ""
+	}
+	text := "Student,ID,SIS Login ID,Section" + header + "\nPoints Possible,,," + points + "\n"
+	for s := range classSize {
+		text += fmt.Sprintf("s%d,%d,s%[1]d,A%[3]s\n", s, 100+s, grades)
+	}
+	return text
 }
 
 func writeFiles(t *testing.T, dir string, files map[string]string) {
@@ -247,13 +276,7 @@ func (lab *modelLab) files(t *testing.T) map[string]string {
 	if lab.best {
 		files["grade.toml"] += "attempts = 'best'\n"
 	}
-	if lab.canvas {
-		files["book.csv"] = fmt.Sprintf("Student,ID,SIS Login ID,Section,Raft (%d)\nPoints Possible,,,,100\n", lab.month)
-	}
 	for s := range classSize {
-		if lab.canvas {
-			files["book.csv"] += fmt.Sprintf("s%d,%d,s%[1]d,A,%[3]s\n", s, 100+s, lab.exported)
-		}
 		files["teams.csv"] += fmt.Sprintf("s%d,t%d\n", s, lab.team[s])
 		if days := lab.extension[s]; days > 0 {
 			files["extensions.csv"] += fmt.Sprintf("s%d,%s\n", s, at(24*days))
@@ -335,12 +358,17 @@ func useVersion(t *testing.T, version string) {
 	Version = func() string { return version }
 }
 
-// pointsIn returns the points in an outcome by "lab student".
+// pointsIn returns the calculated points in an outcome by "lab student". Its labs have 100 points in the LMS too.
 func pointsIn(o *semester.Outcome) map[string]float64 {
 	all := make(map[string]float64)
 	for _, s := range o.Students {
 		for lab, points := range s.Grades {
 			all[lab+" "+s.ID] = points
+		}
+	}
+	for _, lab := range o.Labs {
+		for _, kept := range lab.Kept {
+			all[lab.Name+" "+kept.Student], _ = table.Number(kept.New)
 		}
 	}
 	return all

@@ -244,7 +244,7 @@ func TestCourseTakesLostGradingsFromItsResults(t *testing.T) {
 	c.grade()
 	want := c.storedGradings("lab1", "records")
 	c.edit(map[string]string{"lab1/.gradings": "DELETE", "lab1/grade.lock": "lab = 'raft'",
-		"lab1/history.json": strings.Replace(c.read(c.dir, "lab1/history.json"), `"format": 2`, `"format": 1`, 1)})
+		"lab1/history.json": strings.Replace(c.read(c.dir, "lab1/history.json"), `"format": 3`, `"format": 1`, 1)})
 	useVersion(t, "v9.9.9")
 
 	results := c.out

@@ -142,7 +142,7 @@ func TestOrdinaryChangesRaiseNoQuestion(t *testing.T) {
 	c.expectQuestion(c.grade(), "")
 
 	c.edit(map[string]string{
-		"roster.csv":                        exportHead + stay + "\"Novak, Pat\",817,pat,A,\n" + testStudent,
+		downloadedExport:                    exportHead + stay + "\"Novak, Pat\",817,pat,A,\n" + testStudent,
 		"lab1/week2/novakpat_817_4_lab.zip": correctZip(t, 817),
 		"lab1/grade.toml":                   ">>[students.projectgroup1]\nadjust = 5\nreason = 'appeal'\n",
 	})
@@ -172,7 +172,7 @@ func TestUnknownCanvasUserHoldsBackNobodyElse(t *testing.T) {
 func TestPointsForAnotherStudentsUploadWait(t *testing.T) {
 	t.Parallel()
 	c := newCanvasCourse(t, map[string]string{
-		"roster.csv":                       exportHead + "\"Lind, Ada\",812,ada,A,\n\"Li, Chen\",814,chen,A,\n",
+		downloadedExport:                   exportHead + "\"Lind, Ada\",812,ada,A,\n\"Li, Chen\",814,chen,A,\n",
 		"lab1/teams.csv":                   "student,team\nada,unassigned\nchen,unassigned\n",
 		"lab1/week1/lindada_812_1_lab.zip": correctZip(t, 812),
 	})

@@ -154,7 +154,7 @@ func regrade(mode Regrade) func(*Options, *semester.Request) {
 
 // These exports end before Bob's grade.
 const (
-	canvasExport = "Student,ID,SIS Login ID,Section,Raft (77)\nPoints Possible,,,,100\nAda,812,ada,A,\nBob,813,bob,A,"
+	canvasExport = "Student,ID,SIS Login ID,Section,Lab 1 (77)\nPoints Possible,,,,100\nAda,812,ada,A,\nBob,813,bob,A,"
 	moodleExport = "Identifier,Full name,Email address,Last modified (submission),Grade\nParticipant 2,Bob,bob@example.org,-,"
 )
 
@@ -200,7 +200,7 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"lab2/history.json": `{"format": 1, "lab": "lab1", "students": {}}`}, "If you copied that lab"},
 		{files{"lab1/a.csv": moodleExport, "lab1/week1/b.csv": moodleExport + "0"}, "is the newer worksheet"},
 		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
-		{files{"lab1/history.json": `{"format": 3}`}, "a newer version"},
+		{files{"lab1/history.json": `{"format": 4}`}, "a newer version"},
 		{files{"roster.csv": "student,dropped\nada,maybe\n"}, `roster.csv: line 2: expected "yes", "no" or nothing`},
 		{files{"lab1/week2/submissions (1).zip": "x", "lab1/week2/bob.zip": "x"}, "lies next to it"},
 		{files{"../results/course.json": `{"cour`}, "course.json is damaged. If"},
@@ -371,8 +371,12 @@ func TestCourseKeepsTheGradeOfATeammateWhoStays(t *testing.T) {
 			c.expectQuestion(o, "")
 
 			c.edit(map[string]string{"roster.csv": regexp.MustCompile(`.*MARK\n`).ReplaceAllString(roster, "")})
+			if name == "an export" {
+				c.edit(map[string]string{downloadedExport: c.read(c.dir, "roster.csv")})
+			}
 			o = c.grade()
 			if name == "an export" { // the course's history still has her row
+				o = c.grade(confirm(c.flagOf(o, "If they have left the course")))
 				c.expectTable(o, "bob,100,100,2")
 				c.expectQuestion(o, "")
 				return
@@ -452,20 +456,21 @@ func TestCourseRemembersLoweredGrades(t *testing.T) {
 
 func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 	c := newTestCourse(t)
-	c.edit(map[string]string{"lab1/book.csv": canvasExport})
+	c.edit(map[string]string{downloadedExport: canvasExport})
 	if c.grade(); c.grade().Labs[0].SameUploads {
 		t.Error("SameUploads is true, although no export shows that anything was uploaded")
 	}
 
 	// After the upload, the instructor enters 0 for copying, and Bob gets another ID.
-	c.edit(map[string]string{"lab1/book.csv": canvasExport + "0",
-		"roster.csv": "student,login,email\nada,ada,ada@example.org\nb42,bob,bob@example.org\n"})
+	c.edit(map[string]string{downloadedExport: canvasExport + "0",
+		"roster.csv": "student,name,login,email\nada,Ada,ada,ada@example.org\nb42,Bob,bob,bob@example.org\n"})
 	o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1"} })
-	c.expectQuestion(o, "Edited in the grade book since an upload, so the edited grade stays: b42 (0 ≠ 100)")
+	c.expectQuestion(o, "")
+	c.expectTable(o, "ada,100,100,200,2", "b42,0,90,90,0")
 	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); strings.Contains(upload, "bob") || !strings.Contains(upload, "ada") {
 		t.Errorf("expected an upload with a row only for Ada, got:\n%s", upload)
 	}
-	const kept = "lab1, b42: the export has 0, and the new grade is 100"
+	const kept = "lab1, b42: the export has 0, and the calculated grade is 100"
 	if summary := c.read(c.out, semester.SummaryFile); !strings.Contains(summary, kept) {
 		t.Errorf("expected a summary with %q, got:\n%s", kept, summary)
 	}
@@ -477,7 +482,7 @@ func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 	}
 
 	// An export that shows the uploaded grades is no reason for another upload.
-	c.edit(map[string]string{"lab1/book.csv": strings.Replace(canvasExport, "ada,A,", "ada,A,100", 1) + "100"})
+	c.edit(map[string]string{downloadedExport: strings.Replace(canvasExport, "ada,A,", "ada,A,100", 1) + "100"})
 	if !c.grade().Labs[0].SameUploads {
 		t.Error("SameUploads is false after a new export with the same grades, expected true")
 	}
@@ -485,9 +490,9 @@ func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 
 func TestCourseLeavesNoOutdatedUpload(t *testing.T) {
 	c := newTestCourse(t)
-	c.edit(map[string]string{"lab1/book.csv": canvasExport})
+	c.edit(map[string]string{downloadedExport: canvasExport})
 	c.grade()
-	c.edit(map[string]string{"lab1/book.csv": "Student,ID,SIS Login ID,Section,A (1),B (2)\nAda,812,ada,A,,\nBob,813,bob,A,,"})
+	c.edit(map[string]string{downloadedExport: "Student,ID,SIS Login ID,Section,A (1),B (2)\nAda,812,ada,A,,\nBob,813,bob,A,,"})
 	if _, err := gradeCourse(c.dir, c.out); err != nil {
 		t.Fatal(err)
 	}
@@ -496,11 +501,11 @@ func TestCourseLeavesNoOutdatedUpload(t *testing.T) {
 	}
 }
 
-// Canvas may have the 70 from the earlier file, so the 100 in the export must neither be copied nor be trusted.
+// An upload has the rows that differ from the export, whatever an earlier file had.
 func TestCourseUploadsOnlyCalculatedGrades(t *testing.T) {
 	c := newTestCourse(t)
 	due := c.read(c.dir, "lab1/grade.toml")
-	c.edit(map[string]string{"lab1/book.csv": strings.Replace(canvasExport, "ada,A,", "ada,A,EX", 1) + "100",
+	c.edit(map[string]string{downloadedExport: strings.Replace(canvasExport, "ada,A,", "ada,A,EX", 1) + "100",
 		"lab1/grade.toml": ">>students.bob = {adjust = -30, reason = 'copied'}"})
 	expect := func(o *semester.Outcome, rows string, same bool) {
 		t.Helper()
@@ -510,16 +515,20 @@ func TestCourseUploadsOnlyCalculatedGrades(t *testing.T) {
 		}
 	}
 	expect(c.grade(func(_ *Options, r *semester.Request) { r.ReplaceGrades = true }), "Bob,813,bob,A,70\n", false)
-	expect(c.grade(), "", true)
+	expect(c.grade(), "Bob,813,bob,A,70\n", false)
 
 	c.edit(map[string]string{"lab1/grade.toml": due})
+	expect(c.grade(), "", true)
+
+	// The file with the 70 has arrived.
+	c.edit(map[string]string{downloadedExport: strings.Replace(canvasExport, "ada,A,", "ada,A,EX", 1) + "70"})
 	expect(c.grade(), "Bob,813,bob,A,100\n", false)
 }
 
 // Reverting a commit also reverts the history, which is the only record of an upload.
-func TestCourseAsksAboutARevertedUpload(t *testing.T) {
+func TestCourseTakesARevertedUploadForAnEdit(t *testing.T) {
 	c := newTestCourse(t)
-	c.edit(map[string]string{"lab1/book.csv": canvasExport + "100"})
+	c.edit(map[string]string{downloadedExport: canvasExport + "100"})
 	c.grade()
 	commit := make(map[string]string)
 	for _, name := range []string{"lab1/grade.toml", "lab1/history.json"} {
@@ -529,11 +538,10 @@ func TestCourseAsksAboutARevertedUpload(t *testing.T) {
 	c.grade()
 
 	c.edit(commit)
-	for range 2 { // the first run replaces the results that knew of the upload
-		c.expectQuestion(c.gradeIntoOldResults(), "history.json has no record of it: bob")
-	}
+	c.edit(map[string]string{downloadedExport: canvasExport + "0"})
+	c.expectTable(c.gradeIntoOldResults(), "ada,100,100,200,2", "bob,0,90,90,0")
 	if o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1/bob"} }); o.Questions() != nil {
-		t.Errorf("expected that naming Bob closes the question, got %v", o.Questions())
+		t.Errorf("expected no question after naming Bob, got %v", o.Questions())
 	}
 	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); !strings.Contains(upload, "bob,A,100") {
 		t.Errorf("expected that Bob's grade is sent again, got:\n%s", upload)
@@ -543,12 +551,12 @@ func TestCourseAsksAboutARevertedUpload(t *testing.T) {
 // After "git pull", the history can lack an uploaded grade because a colleague's run has superseded it.
 func TestCourseAcceptsAHistoryThatIsNewerThanItsResults(t *testing.T) {
 	c := newTestCourse(t)
-	c.edit(map[string]string{"lab1/book.csv": canvasExport})
+	c.edit(map[string]string{downloadedExport: canvasExport})
 	c.grade()
 
 	for _, edit := range []map[string]string{
-		{"lab1/book.csv": canvasExport + "100", "lab1/grade.toml": ">>students.bob = {points = 70, reason = 'copied'}"},
-		{"lab1/book.csv": canvasExport + "70"},
+		{downloadedExport: canvasExport + "100", "lab1/grade.toml": ">>students.bob = {points = 70, reason = 'copied'}"},
+		{downloadedExport: canvasExport + "70"},
 	} {
 		c.edit(edit)
 		if _, err := gradeCourse(c.dir, c.out+"-colleague"); err != nil {

@@ -13,7 +13,6 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/internal/course/intake"
 	"github.com/raftlab/raftlab/grader/internal/course/intake/verdict"
 	"github.com/raftlab/raftlab/internal/dev/golden"
@@ -76,7 +75,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	o := mockOptions(t, out)
 	class, err := course.FindStudents(args)
 	if err == nil {
-		err = checkUpload(course.buildRoster(ledger.Log{class.trialEntry()}, nil), class.Books, course)
+		err = (&folder{course: course}).checkUpload(class.Books)
 	}
 	if err != nil {
 		return "error: " + strings.ReplaceAll(err.Error(), filepath.Dir(args[0])+string(filepath.Separator), "") + "\n"

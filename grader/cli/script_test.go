@@ -101,7 +101,7 @@ func runScripts(t *testing.T, scripts []string, begin func(testing.TB)) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": expectExit, "server": writeServer, "edit": editFile, "trace": extractTrace, "zip": zipFolder,
-			"column": expectColumn, "fields": expectFields,
+			"column": expectColumn, "fields": expectFields, "export": exportAgain,
 			"report": expectReport, "says": expectText, "golden": addToTranscript,
 			"released": func(ts *testscript.TestScript, _ bool, args []string) {
 				ts.Check(unpackReleased(args[0], ts.MkAbs(".")))

@@ -82,11 +82,11 @@ func fill(g *GradeBook, titles []string, points []*Points) ([]byte, error) {
 	grades := make([]*Grade, len(points))
 	for i, p := range points {
 		if p != nil {
-			grades[i] = &Grade{Points: *p, Submitted: true}
+			grades[i] = &Grade{Points: *p, Replace: true}
 		}
 	}
 
-	u, err := g.Upload(cmp.Or(g.Assignments().Mentioning(titles...), g.Ungraded()), grades, true)
+	u, err := g.Upload(cmp.Or(g.Assignments().Mentioning(titles...), g.Ungraded()), grades)
 	if err != nil {
 		return nil, err
 	}
