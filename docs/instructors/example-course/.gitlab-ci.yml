@@ -74,7 +74,7 @@ grade:
 
       if [ -f results/summary.md ]; then
         cat results/summary.md
-        for file in semester.lock history.json */.gradings */history.json; do
+        for file in semester.lock canvas-export.csv history.json */.gradings */history.json; do
           if [ -e "$file" ]; then git add --force -- "$file"; fi
         done
         if ! git diff --quiet HEAD; then

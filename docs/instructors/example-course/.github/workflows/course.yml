@@ -98,7 +98,7 @@ jobs:
             cat results/summary.md >>"$GITHUB_STEP_SUMMARY"
             echo graded=true >>"$GITHUB_OUTPUT"
             if [ -e results/unresolved.txt ]; then echo questions=true >>"$GITHUB_OUTPUT"; fi
-            for file in semester.lock history.json */.gradings */history.json; do
+            for file in semester.lock canvas-export.csv history.json */.gradings */history.json; do
               if [ -e "$file" ]; then git add --force -- "$file"; fi
             done
             if ! git diff --quiet HEAD; then
