@@ -70,6 +70,7 @@ type modelCourse struct {
 	enrolled [classSize]bool // the others have left, and are marked in the roster
 	freeDays int
 	labs     []*modelLab // by deadline
+	exports  []string    // the file that write has saved for the commands, if a lab uses Canvas
 
 	// The remaining fields change the reports, but no grade.
 	names          [classSize]string
@@ -202,7 +203,7 @@ func (c *modelCourse) editReports(r *rand.Rand) string {
 // adjust sets the options of a run.
 func (c *modelCourse) adjust(o *Options, r *semester.Request) {
 	o.Executor, o.Player = tracingExecutor{interviews: c.interviews}, true
-	r.GoRelease = c.goRelease
+	r.GoRelease, r.Exports = c.goRelease, c.exports
 	r.Formats = []export.Format{export.JUnit, export.Markdown}
 	if !c.fewerFormats {
 		r.Formats = append(r.Formats, export.Gradescope, export.Classroom, export.Summary, export.Annotations)
@@ -235,6 +236,7 @@ func (c *modelCourse) write(t *testing.T, dir string) {
 	// An export that is saved again counts as a new one.
 	if old, _ := os.ReadFile(filepath.Join(dir, downloadedExport)); c.export() != string(old) {
 		files[downloadedExport] = c.export()
+		c.exports = []string{filepath.Join(dir, downloadedExport)}
 	}
 	writeFiles(t, dir, files)
 }
