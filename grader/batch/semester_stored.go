@@ -129,7 +129,9 @@ func (s *semesterRun) adoptExport(files []*canvasFile, given *canvasFile) {
 
 	s.setAside(files, given)
 	if s.unusedExports != nil && !s.isPreview() {
-		s.tell(i18n.Sprintf("The course now keeps one export from Canvas, in %s. It is a copy of %s. You can delete these files, which it no longer reads: %s",
+		s.tell(i18n.Sprintf(
+			"The course now keeps one export from Canvas, in %s. It is a copy of %s. "+
+				"You can delete these files, which it no longer reads: %s",
 			"课程现在只保留一份从 Canvas 导出的成绩册，即 %s，它是 %s 的副本。这些文件不再使用，可以删除：%s",
 			semester.ExportFile, cmp.Or(given, s.export).path, strings.Join(s.unusedExports, ", ")))
 	}

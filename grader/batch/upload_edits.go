@@ -88,7 +88,7 @@ func (u *uploader) newEdit(r *uploadRow) lmsEdit {
 		edit.Unexplained = true
 		return edit
 	default:
-		// Whoever made the edit saw our last upload, and not a grade that was calculated since.
+		// The teacher saw our last upload, and not a grade that was calculated since.
 		edit.Calculated = written[len(written)-1].cell()
 	}
 
@@ -98,7 +98,7 @@ func (u *uploader) newEdit(r *uploadRow) lmsEdit {
 	return edit
 }
 
-// settle asks about an edit if the calculated grade is another than the instructor has accepted. It returns false if the
+// settle asks about an edit if the calculated grade differs from the one that it overrules. It returns false if the
 // plain --replace-grades answers that question.
 func (u *uploader) settle(r *uploadRow, edit *lmsEdit) (stays bool) {
 	noteID, subject := "changed-after-edit", r.Old+" ≠ "+r.New
@@ -107,10 +107,12 @@ func (u *uploader) settle(r *uploadRow, edit *lmsEdit) (stays bool) {
 	}
 
 	isAccepted := !edit.Unexplained && edit.Calculated == r.calculated()
+	// An edit that the instructor has accepted instead of a calculated grade needs the student's name.
+	predatesUploads := len(r.written()) == 0 && edit.Calculated == ""
 	switch {
 	case isAccepted, r.Outcome == lms.Unchanged, u.folder.isConfirmed(r.ID, noteID, subject):
 		edit.Calculated, edit.Unexplained = r.calculated(), false
-	case u.folder.course.ReplaceGrades && len(r.written()) == 0 && !r.isMissing:
+	case u.folder.course.ReplaceGrades && predatesUploads && !r.isMissing:
 		return false
 	case edit.Unexplained:
 		u.unexplained[r.student] = subject

@@ -96,7 +96,9 @@ func (u *uploader) checkRows() {
 	u.noteStudents(
 		i18n.New("The grade book has a grade from before our first or our last upload (grade book ≠ calculated)",
 			"成绩册里的成绩早于第一次或上一次上传（成绩册 ≠ 计算出的成绩）"),
-		i18n.Sprintf("To upload the calculated grades: %s. Leave out each student whose grade was entered by hand. To keep the grade book's: %s",
+		i18n.Sprintf(
+			"To upload the calculated grades: %s. Leave out each student whose grade was entered by hand. "+
+				"To keep the grade book's: %s",
 			"要上传计算出的成绩：%s。手工录入了成绩的学生请不要列出。要保留成绩册里的成绩：%s", u.replaceFlag(unexplained...), q.flag()),
 		open)
 	ask("stale-upload", u.staleGrades,

@@ -39,7 +39,8 @@ func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl.StringVar(&f.formats, "format", "", c.Tr("write only these `FORMATS`, separated by commas (default: all)",
 		"只写这些格式 `FORMATS`，用逗号分隔（默认全部）"))
 	fl.StringSliceVar(&f.replace, "replace-grades", nil,
-		c.Tr("also replace the grades in the grade book that no upload gave, except those edited there since an upload, and send all reports again\n"+
+		c.Tr("also replace the grades in the grade book that no upload gave, except those edited there since an upload, "+
+			"and send all reports again\n"+
 			"replace the grades of these `STUDENTS`, even edited ones (separated by commas, or all)",
 			"同时替换成绩册里不是由上传写入的成绩，但保留上传后在那里改过的成绩，并重新发送所有报告\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"

@@ -246,6 +246,7 @@ func errUnreadable(path string, err error) error {
 // ErrNoExport returns the error for an argument after a course that is not an export from Canvas.
 func ErrNoExport(path, course string) error {
 	return i18n.Errorf(
-		"the grades of the course %s follow from its files, so the command takes only an export from Canvas. Move %s into a lab's folder there, and don't pass it",
+		"the grades of the course %s follow from its files, so the command takes only an export from Canvas. "+
+			"Move %s into a lab's folder there, and don't pass it",
 		"课程 %s 的成绩由其中的文件决定，所以除了从 Canvas 导出的成绩册，不接受别的文件。请把 %s 移到该课程某个实验的文件夹里，并且不要在命令里给出它", Name(course), path)
 }
