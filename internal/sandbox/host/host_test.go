@@ -29,13 +29,6 @@ var guests struct {
 // buildGuest compiles the test server in the named subfolder of testdata to WebAssembly, like a student's server. A
 // guest is a program that runs in the sandbox.
 func buildGuest(t testing.TB, name string, flags ...string) []byte {
-	guests.Lock()
-	defer guests.Unlock()
-
-	key := name + " " + strings.Join(flags, " ")
-	if b := guests.m[key]; b != nil {
-		return b
-	}
 	if dir := *guestsFlag; dir != "" && len(flags) == 0 {
 		b, err := os.ReadFile(filepath.Join(dir, name+".wasm"))
 		if err != nil {
@@ -44,7 +37,16 @@ func buildGuest(t testing.TB, name string, flags ...string) []byte {
 		return b
 	}
 
+	// This precedes the cache, or the order of the tests would decide which of them a slice skips.
 	tier.Long(t)
+	guests.Lock()
+	defer guests.Unlock()
+
+	key := name + " " + strings.Join(flags, " ")
+	if b := guests.m[key]; b != nil {
+		return b
+	}
+
 	out := filepath.Join(t.TempDir(), "guest.wasm")
 	args := append([]string{
 		"build", "-trimpath", "-buildvcs=false", "-buildmode=c-shared", "-ldflags=-checklinkname=0", "-o", out,
