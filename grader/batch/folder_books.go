@@ -96,8 +96,8 @@ func (c *Course) chooseColumn(book *lms.GradeBook, tests, uploaded string) (head
 	// Later exports have more assignments, whose names may fit too. So the lab stays with the column of its uploads. But
 	// if another column has the lab's name, the uploads may have followed a mistaken setting.
 	named := cmp.Or(all.Titled(c.Title, c.labFolder), all.Headed(c.Title, c.labFolder))
-	if header = all.Same(uploaded); header != "" {
-		return header, named != "" && named != header
+	if same := all.Same(uploaded); same != "" {
+		return same, named != "" && named != same
 	}
 	// The name of the tests comes last, because another lab may have the same tests.
 	header = cmp.Or(named, all.Titled(tests, tests+" lab", tests+" 实验"))
