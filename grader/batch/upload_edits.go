@@ -20,7 +20,8 @@ import (
 func (u *uploader) reviewCell(r *uploadRow) (mayReplace bool) {
 	system, cell := r.book.System, r.cell()
 	edit, isKnown := r.state.Edits[system]
-	// A lab that is now assigned to the student has lost no edit, and neither has a lab that now has another assignment.
+	// A remembered edit ends without a question in two cases: it was N/A, and Canvas now assigns the lab to the student,
+	// or the lab's grades now go to another assignment.
 	if (edit.Grade == lms.UnassignedCell && cell != edit.Grade) || !mayBeSameAssignment(system, edit.Assignment, r.assignment) {
 		delete(r.state.Edits, system)
 		isKnown = false

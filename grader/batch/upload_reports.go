@@ -11,7 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/course/lms"
 )
 
-// decideReports sets u.getsReport and u.hasReport for the students in a draft. The histories must not have `file` yet.
+// decideReports sets u.getsReport and u.hasReport for the students in a draft. It must run before draft.record, which
+// adds the grades in `file` to the students' uploads.
 func (u *uploader) decideReports(d *draft, file *Upload) {
 	v := u.folder.studentView(u.now)
 	for i, r := range d.rows {

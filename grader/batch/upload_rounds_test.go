@@ -274,7 +274,7 @@ func (p *uploadPlay) tryToGrade(export *savedExport) (err error) {
 
 	if err == nil && export != nil {
 		for u, grade := range export.edits {
-			// An older edit doesn't displace a newer one.
+			// A copy of an old export can show an edit that the teacher has changed since. Only the current one counts.
 			if u.grade == grade {
 				p.shownEdits[u] = grade
 			}

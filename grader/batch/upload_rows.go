@@ -1,6 +1,7 @@
 package batch
 
-// This file decides a student's row in an upload, and asks about the grades that no row can correct.
+// This file decides a student's row in an upload, and asks about the grades in the LMS that the upload leaves as they
+// are, although they may be wrong.
 
 import (
 	"slices"

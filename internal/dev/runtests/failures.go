@@ -77,7 +77,7 @@ func (h history) settles(test string) bool {
 	if state, ok := h[test]; ok {
 		return state == statePassed || state == stateFailed
 	}
-	// A test file of the website has an event only if it fails outside its tests.
+	// The website's reporter sends no event for a file that passes, so the file's tests decide.
 	return h.hasSubtest(test, statePassed)
 }
 
